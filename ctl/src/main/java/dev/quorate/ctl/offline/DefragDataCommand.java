@@ -10,24 +10,24 @@ import java.io.IOException;
 
 /** {@code defrag}: defragments the storage of a stopped member. */
 final class DefragDataCommand {
-    static final Flag DATA_DIR =
-            Flag.string("data-dir", "", "data directory of a stopped member").mandatory();
-
     private DefragDataCommand() {}
 
     static Command create() {
         return new Command("defrag", "Defragments the storage of a stopped member")
-                .flags(DATA_DIR)
+                .flags(DataDirs.DATA_DIR.mandatory(), Flag.bool("dry-run", "open the store and change nothing"))
                 .runs(DefragDataCommand::run);
     }
 
     private static void run(Arguments arguments, Console console) throws IOException {
-        String dataDir = arguments.text(DATA_DIR.name());
+        String dataDir = arguments.text(DataDirs.DATA_DIR.name());
+        boolean dryRun = arguments.bool("dry-run");
         Failures.report("Failed to defragment etcd data[" + dataDir + "] (", ")", () -> {
-            try (StoppedMember member = StoppedMember.open(Failures.existing(dataDir))) {
-                member.defragment();
+            try (StoppedMember member = DataDirs.open(arguments, console)) {
+                if (!dryRun) {
+                    member.defragment();
+                }
             }
         });
-        console.err().println("finished defragmenting directory " + dataDir);
+        console.err().println((dryRun ? "would defragment" : "finished defragmenting") + " directory " + dataDir);
     }
 }

@@ -9,11 +9,16 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.text.Quoted;
 import dev.quorate.server.offline.StoppedMember;
 import java.io.IOException;
+import java.util.Optional;
 
-/** {@code migrate}: changes the version of the storage schema of a stopped member. */
+/**
+ * {@code migrate}: changes the version of the storage schema of a stopped member.
+ *
+ * <p>Source: etcd v3.7.1, {@code etcdutl/etcdutl/migrate_command.go}.
+ */
 final class MigrateCommand {
-    private static final int OLDEST_MINOR = 5;
-    private static final int NEWEST_MINOR = 7;
+    private static final Version OLDEST = new Version(3, 5);
+    private static final Version NEWEST = new Version(3, 7);
 
     private MigrateCommand() {}
 
@@ -21,60 +26,85 @@ final class MigrateCommand {
         return new Command("migrate", "Changes the storage version of a stopped member")
                 .description("""
                     Changes the storage version of a stopped member, so that another version of etcd accepts it.
-
-                    An older version needs --force: the Raft log may contain entries that it does not know.\
+                    An older version is refused if the Raft log contains entries that it does not know.\
                     """)
                 .flags(
-                        DefragDataCommand.DATA_DIR,
+                        DataDirs.DATA_DIR.mandatory(),
                         Flag.string("target-version", "", "version such as 3.6, at least 3.5")
                                 .mandatory(),
-                        Flag.bool("force", "change to an older version without a check of the Raft log"))
+                        Flag.bool("force", "set the version even if it is refused"),
+                        Flag.bool("dry-run", "check the version and the Raft log, and change nothing"))
                 .runs(MigrateCommand::run);
     }
 
     private static void run(Arguments arguments, Console console) throws IOException {
-        String target = arguments.text("target-version");
-        int minor = minor(target);
+        Version target = Version.parse(arguments.text("target-version"));
+        if (target.isBefore(OLDEST)) {
+            throw ExitException.badArguments("target version \"" + target + "\" not supported. Minimal \"3.5\"");
+        }
         Failures.report("", "", () -> {
-            try (StoppedMember member =
-                    StoppedMember.open(Failures.existing(arguments.text(DefragDataCommand.DATA_DIR.name())))) {
-                String current = member.storageVersion();
-                int currentMinor = current.isEmpty() ? OLDEST_MINOR : minor(current.replaceFirst("\\.\\d+$", ""));
-                if (currentMinor == minor) {
-                    console.err().println("storage version up-to-date: " + target);
-                    return;
-                }
-                if (minor < currentMinor && !arguments.bool("force")) {
-                    throw new ExitException(
-                            ExitException.FAILED,
-                            "the log may contain entries that " + target
-                                    + " does not know; use --force to ignore them");
-                }
-                member.setStorageVersion(minor == OLDEST_MINOR ? "" : target + ".0");
-                console.err().println("updated storage version: " + target);
+            try (StoppedMember member = DataDirs.open(arguments, console)) {
+                String outcome = migrate(member, target, arguments);
+                console.err().println(outcome + "\t{\"storage-version\": \"" + target + "\"}"); // as etcdutl logs it
             }
         });
     }
 
-    private static int minor(String version) {
-        if (!version.matches("[^.]*\\.[^.]*")) {
-            throw ExitException.badArguments(
-                    "wrong target version format, expected \"X.Y\", got " + Quoted.of(version));
+    /** Returns the outcome as a log message. */
+    private static String migrate(StoppedMember member, Version target, Arguments arguments) {
+        String stored = member.storageVersion();
+        Version current = stored.isEmpty() ? OLDEST : Version.parse(stored.replaceFirst("\\.\\d+$", ""));
+        if (current.equals(target)) {
+            return "storage version up-to-date";
         }
-        if (!version.matches("[0-9]{1,4}\\.[0-9]{1,4}")) {
-            throw ExitException.badArguments("failed to parse target version: " + version);
+        Optional<String> refusal = refusal(member, current, target);
+        if (refusal.isPresent() && !arguments.bool("force")) {
+            throw new ExitException(ExitException.FAILED, refusal.get());
         }
-        int major = Integer.parseInt(version.substring(0, version.indexOf('.')));
-        int minor = Integer.parseInt(version.substring(version.indexOf('.') + 1));
-        if (major < 3 || (major == 3 && minor < OLDEST_MINOR)) {
-            throw ExitException.badArguments(
-                    "target version " + Quoted.of(version) + " not supported. Minimal \"3.5\"");
+        if (arguments.bool("dry-run")) {
+            return "would update storage version";
         }
-        if (major != 3 || minor > NEWEST_MINOR) {
-            throw new ExitException(
-                    ExitException.FAILED,
-                    "cannot create migration plan: version " + Quoted.of(version + ".0") + " is not supported");
+        member.setStorageVersion(target.equals(OLDEST) ? "" : target + ".0");
+        return refusal.isPresent() ? "forcefully set storage version" : "updated storage version";
+    }
+
+    private static Optional<String> refusal(StoppedMember member, Version current, Version target) {
+        Version later = current.isBefore(target) ? target : current;
+        if (current.major != target.major) {
+            return Optional.of("cannot create migration plan: changing major storage version is not supported");
+        } else if (NEWEST.isBefore(later)) {
+            return Optional.of("cannot create migration plan: version \"" + later + ".0\" is not supported");
+        } else if (target.isBefore(current) && member.hasUnknownCommands()) {
+            return Optional.of("cannot downgrade storage, WAL contains newer entries");
         }
-        return minor;
+        return Optional.empty();
+    }
+
+    private record Version(long major, long minor) {
+        static Version parse(String text) {
+            String[] parts = text.split("\\.", -1);
+            if (parts.length != 2) {
+                throw ExitException.badArguments(
+                        "wrong target version format, expected \"X.Y\", got " + Quoted.of(text));
+            }
+            return new Version(number(parts[0]), number(parts[1]));
+        }
+
+        private static long number(String text) {
+            if (!text.matches("[0-9]{1,18}")) {
+                throw ExitException.badArguments("failed to parse target version: strconv.ParseInt: parsing "
+                        + Quoted.of(text) + ": invalid syntax");
+            }
+            return Long.parseLong(text);
+        }
+
+        boolean isBefore(Version other) {
+            return major < other.major || (major == other.major && minor < other.minor);
+        }
+
+        @Override
+        public String toString() {
+            return major + "." + minor;
+        }
     }
 }

@@ -20,7 +20,7 @@ public final class OfflineCommands {
         return new Flag[] {
             Flag.string("write-out", "simple", "output format: fields, json, protobuf, simple or table")
                     .letter('w'),
-            Flag.duration("timeout", "10s", "accepted for compatibility: a data directory in use is refused at once")
+            DataDirs.TIMEOUT
         };
     }
 

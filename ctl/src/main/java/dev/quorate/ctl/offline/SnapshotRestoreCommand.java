@@ -3,12 +3,14 @@ package dev.quorate.ctl.offline;
 
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.text.Quoted;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +38,7 @@ final class SnapshotRestoreCommand {
                         Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of this member"),
                         Flag.string("name", "default", "name of this member"),
                         Flag.string("storage", "bbolt", "storage engine of the new data directory"),
+                        Flag.bool("dry-run", "check the flags and the snapshot, and write nothing"),
                         Flag.bool("skip-hash-check", "accept a file without a hash, such as a copy of member/snap/db"),
                         Flag.unsigned("initial-memory-map-size", 10737418240L, "accepted for compatibility"),
                         Flag.unsigned("bump-revision", 0, "number to add to the last revision"),
@@ -60,18 +63,27 @@ final class SnapshotRestoreCommand {
             throw new ExitException(ExitException.FAILED, "open " + file + ": no such file or directory");
         }
         Failures.report("", "", () -> {
+            Progress progress = new Progress(console, "restore");
+            long fileBytes = Files.size(file);
             SnapshotRestore restore = SnapshotRestore.of(file, target)
                     .storage(arguments.text("storage"))
                     .name(name)
                     .initialCluster(cluster)
                     .token(arguments.text("initial-cluster-token"))
                     .skipHashCheck(arguments.bool("skip-hash-check"))
-                    .bumpRevision(bump);
+                    .bumpRevision(bump)
+                    .dryRun(arguments.bool("dry-run"))
+                    .progress(bytes -> progress.update(Math.min(bytes, fileBytes), fileBytes));
             if (!arguments.text("wal-dir").isEmpty()) {
                 restore.walDir(Path.of(arguments.text("wal-dir")));
             }
             restore.run();
+            progress.end();
         });
+        if (arguments.bool("dry-run")) {
+            console.err().println("would restore " + file + " to " + target);
+            return;
+        }
         cluster.forEach((member, urls) ->
                 console.err().println("added member " + member + " with peer URLs " + String.join(",", urls)));
         console.err().println("restored " + file + " to " + target);

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.offline;
 
 import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
@@ -18,44 +19,63 @@ final class StorageCommands {
     static Command create() {
         return new Command("storage <subcommand>", "Checks and converts the storage of stopped members")
                 .add(
-                        new Command("check", "Verifies all checksums of a data directory")
-                                .flags(DefragDataCommand.DATA_DIR)
+                        new Command("check [data-dir]", "Verifies all checksums of a data directory")
+                                .flags(DataDirs.DATA_DIR)
                                 .runs(StorageCommands::check),
-                        new Command("convert", "Changes the storage engine of a data directory")
+                        new Command("convert [data-dir]", "Changes the storage engine of a data directory")
                                 .description("""
                                     Changes the storage engine of a data directory of Quorate or etcd.
 
                                     If the command is interrupted, the member starts with either the old or the new store.\
                                     """)
                                 .flags(
-                                        DefragDataCommand.DATA_DIR,
+                                        DataDirs.DATA_DIR,
+                                        Flag.string("from", "", "current engine; a store of another one is refused"),
                                         Flag.string("to", "", "new engine: rocksdb, h2 or bbolt")
                                                 .mandatory(),
                                         Flag.bool("dry-run", "verify the checksums and change nothing"))
                                 .runs(StorageCommands::convert));
     }
 
+    /** Returns the directory, which is either the argument or the value of {@code --data-dir}. */
+    private static Path dataDir(Arguments arguments) {
+        boolean flag = arguments.isSet(DataDirs.DATA_DIR.name());
+        if (arguments.count() != (flag ? 0 : 1)) {
+            throw ExitException.badArguments("name one data directory, as the argument or with --data-dir");
+        }
+        return flag ? DataDirs.named(arguments) : Failures.existing(arguments.text(0));
+    }
+
     private static void check(Arguments arguments, Console console) throws IOException {
         Failures.report("", "", () -> {
-            try (StoppedMember member =
-                    StoppedMember.open(Failures.existing(arguments.text(DefragDataCommand.DATA_DIR.name())))) {
-                console.out().println("no damage found in the log and in " + member.check() + " rows");
+            try (StoppedMember member = StoppedMember.open(dataDir(arguments))) {
+                Progress progress = new Progress(console, "check");
+                long rows = member.check(bytes -> progress.update(bytes, 0));
+                progress.end();
+                console.out().println("no damage found in the log and in " + rows + " rows");
             }
         });
     }
 
     private static void convert(Arguments arguments, Console console) throws IOException {
-        if (arguments.bool("dry-run")) {
-            check(arguments, console);
-            return;
-        }
         String engine = arguments.text("to");
+        String expected = arguments.text("from");
         Failures.report("", "", () -> {
-            Path dataDir = Failures.existing(arguments.text(DefragDataCommand.DATA_DIR.name()));
+            Path dataDir = dataDir(arguments);
+            String current = StoreConversion.check(dataDir, engine);
+            if (!expected.isEmpty() && !expected.equals(current)) {
+                throw new IllegalArgumentException(
+                        "data dir " + dataDir + " has a store of " + current + ", not of " + expected);
+            }
+            if (arguments.bool("dry-run")) {
+                check(arguments, console);
+                console.out().println("would convert " + dataDir + " from " + current + " to " + engine);
+                return;
+            }
             Progress progress = new Progress(console, "convert");
             StoreConversion.run(dataDir, engine, bytes -> progress.update(bytes, 0));
             progress.end();
-            console.out().println("the store of " + dataDir + " is now one of " + engine);
+            console.out().println("converted " + dataDir + " from " + current + " to " + engine);
         });
     }
 }

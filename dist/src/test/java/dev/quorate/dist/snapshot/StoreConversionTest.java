@@ -44,7 +44,7 @@ class StoreConversionTest {
         for (String engine : List.of("rocksdb", "bbolt", "h2")) {
             StoreConversion.run(data, engine, bytes -> {});
             try (StoppedMember member = StoppedMember.open(data)) {
-                assertThat(member.check()).as("rows in %s", engine).isGreaterThan(KEYS);
+                assertThat(member.check(bytes -> {})).as("rows in %s", engine).isGreaterThan(KEYS);
             }
             assertThat(hash(engine)).as(engine).isEqualTo(hash);
         }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class BootException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean inUse;
+
     /**
      * Creates the exception.
      *
@@ -25,6 +27,24 @@ public final class BootException extends RuntimeException {
      * @param cause the cause; null if there is none
      */
     public BootException(String message, @Nullable Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private BootException(String message, @Nullable Throwable cause, boolean inUse) {
         super(message, cause);
+        this.inUse = inUse;
+    }
+
+    static BootException inUse(String message) {
+        return new BootException(message, null, true);
+    }
+
+    /**
+     * Returns whether another member holds the lock of a directory.
+     *
+     * @return true if a retry can succeed after that member has stopped
+     */
+    public boolean isInUse() {
+        return inUse;
     }
 }

@@ -96,7 +96,7 @@ public final class DataDir implements AutoCloseable {
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         locks.add(file);
         if (!isLocked(file)) {
-            throw new BootException(problem + " (" + path + " is locked)");
+            throw BootException.inUse(problem + " (" + path + " is locked)");
         }
     }
 

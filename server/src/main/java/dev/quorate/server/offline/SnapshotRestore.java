@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ public final class SnapshotRestore {
     private String token = "etcd-cluster";
     private boolean skipHashCheck;
     private long revisionBump;
+    private boolean dryRun;
+    private LongConsumer progress = bytes -> {};
 
     private SnapshotRestore(Path snapshot, Path dataDir) {
         this.snapshot = snapshot;
@@ -147,7 +150,29 @@ public final class SnapshotRestore {
     }
 
     /**
-     * Creates the data directory.
+     * Lets {@link #run} only check the settings and the snapshot.
+     *
+     * @param checkOnly whether to write nothing
+     * @return this
+     */
+    public SnapshotRestore dryRun(boolean checkOnly) {
+        dryRun = checkOnly;
+        return this;
+    }
+
+    /**
+     * Sets a callback for the progress.
+     *
+     * @param copiedBytes receives the size of the rows copied so far, on the thread that calls {@link #run}
+     * @return this
+     */
+    public SnapshotRestore progress(LongConsumer copiedBytes) {
+        progress = copiedBytes;
+        return this;
+    }
+
+    /**
+     * Creates the data directory. It is durable when this method returns.
      *
      * @throws IllegalArgumentException if a setting is invalid; no file was written then
      * @throws SnapshotException if the file is not a snapshot or is damaged, or if its hash is missing or wrong
@@ -168,6 +193,9 @@ public final class SnapshotRestore {
         SnapshotFormat format = SnapshotFormats.find();
         try (SnapshotFile file = format.open(snapshot)) {
             checkHash(file);
+            if (dryRun) {
+                return;
+            }
             restore(file, cluster, provider);
         }
         LOG.atInfo()
@@ -212,12 +240,14 @@ public final class SnapshotRestore {
         try {
             try (DataDir made = DataDir.open(aside, walDir)) {
                 try (StorageEngine engine = provider.open(made.store(provider.name()), Buckets.ALL)) {
-                    new StoreFiller(engine, cluster).fill(file, revisionBump);
+                    new StoreFiller(engine, cluster, progress).fill(file, revisionBump);
                     engine.flush();
                 }
                 cluster.writeLog(made);
             }
+            Folders.sync(aside.resolve("member"));
             Files.move(aside.resolve("member"), dataDir.resolve("member"));
+            Folders.sync(dataDir);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to data dir " + dataDir, e);
         } finally {

@@ -2,18 +2,26 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.schema.Buckets;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 
 /**
@@ -22,6 +30,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class StoppedMember implements AutoCloseable {
+    /** Field of {@code InternalRaftRequest} that only older versions of etcd write. */
+    private static final int V2_REQUEST_FIELD = 2;
+
     private final DataDir dataDir;
     private final StorageEngine engine;
 
@@ -54,26 +65,55 @@ public final class StoppedMember implements AutoCloseable {
     /**
      * Reads the Raft log and all rows, and so verifies their checksums.
      *
+     * @param progress receives the number of bytes read so far
      * @return number of rows
      * @throws StorageException if the store or the log is damaged; the message names the file, and the offset in the
      *     log
      */
-    public long check() {
-        try {
-            Wal.read(dataDir.wal());
-        } catch (WalDamagedException e) {
-            throw new StorageException(String.valueOf(e.getMessage()), e);
-        }
+    public long check(LongConsumer progress) {
+        readLog();
         long count = 0;
+        long bytes = 0;
         for (Bucket bucket : Buckets.ALL) {
             try (Cursor rows = engine.scan(bucket, Bytes.EMPTY, null, false)) {
                 while (rows.next()) {
-                    rows.value();
+                    bytes += rows.key().length() + rows.value().length();
+                    progress.accept(bytes);
                     count++;
                 }
             }
         }
         return count;
+    }
+
+    private Optional<WalContent> readLog() {
+        try {
+            return Wal.read(dataDir.wal());
+        } catch (WalDamagedException e) {
+            throw new StorageException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Returns whether the Raft log has a command after its last snapshot that Quorate does not know. All commands that
+     * Quorate knows exist since etcd 3.5, so without such a command every version from 3.5 on can replay the log.
+     *
+     * @return true if a later version of etcd has written a command of its own
+     * @throws StorageException if the log is missing or damaged
+     */
+    public boolean hasUnknownCommands() {
+        WalContent log = readLog().orElseThrow(() -> new StorageException("no log in " + dataDir.wal(), null));
+        return log.entries().stream().anyMatch(StoppedMember::isUnknown);
+    }
+
+    private static boolean isUnknown(Entry entry) {
+        try {
+            return entry.type() == EntryType.NORMAL
+                    && Commands.decode(entry.data()).command() instanceof Command.Unknown unknown
+                    && unknown.field() > V2_REQUEST_FIELD;
+        } catch (MalformedProtoException e) {
+            return false; // a request of the v2 API, which etcd 3.5 writes without an InternalRaftRequest
+        }
     }
 
     /** Releases the space of deleted rows. */

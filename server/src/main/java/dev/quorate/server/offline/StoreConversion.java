@@ -34,15 +34,8 @@ public final class StoreConversion {
      * @throws dev.quorate.api.storage.StorageException if a store fails
      */
     public static void run(Path data, String engine, LongConsumer progress) {
-        String current = DataDir.storedEngine(data)
-                .orElseThrow(() -> new IllegalArgumentException("data dir " + data + " has no store"));
+        String current = check(data, engine);
         StorageEngineProvider provider = StorageEngines.named(engine);
-        if (current.equals(engine)) {
-            throw new IllegalArgumentException("data dir " + data + " has a store of " + engine + " already");
-        }
-        if (!provider.durable()) {
-            throw new IllegalArgumentException("storage " + engine + " does not persist data: select another engine");
-        }
         try (DataDir dataDir = DataDir.open(data, null)) {
             try (StorageEngine source = StorageEngines.named(current).open(dataDir.store(current), Buckets.ALL);
                     StorageEngine target = provider.open(dataDir.newStore(), Buckets.ALL)) {
@@ -50,6 +43,27 @@ public final class StoreConversion {
             }
             dataDir.replaceStore(engine);
         }
+    }
+
+    /**
+     * Checks the arguments of {@link #run}, and converts nothing.
+     *
+     * @param data the data directory, of Quorate or etcd
+     * @param engine name of the new engine
+     * @return name of the current engine
+     * @throws IllegalArgumentException if there is no store, or if it has the engine already
+     * @throws dev.quorate.server.boot.BootException if the engine is not known
+     */
+    public static String check(Path data, String engine) {
+        String current = DataDir.storedEngine(data)
+                .orElseThrow(() -> new IllegalArgumentException("data dir " + data + " has no store"));
+        if (current.equals(engine)) {
+            throw new IllegalArgumentException("data dir " + data + " has a store of " + engine + " already");
+        }
+        if (!StorageEngines.named(engine).durable()) {
+            throw new IllegalArgumentException("storage " + engine + " does not persist data: select another engine");
+        }
+        return current;
     }
 
     private static void copy(StorageEngine source, StorageEngine target, LongConsumer progress) {

@@ -15,6 +15,7 @@ import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /** Copies a snapshot into an empty store and replaces its members by those of the new cluster. */
 final class StoreFiller {
@@ -24,10 +25,10 @@ final class StoreFiller {
     private final NewCluster cluster;
     private final StoreReplacement rows;
 
-    StoreFiller(StorageEngine engine, NewCluster cluster) {
+    StoreFiller(StorageEngine engine, NewCluster cluster, LongConsumer progress) {
         this.engine = engine;
         this.cluster = cluster;
-        this.rows = new StoreReplacement(engine, cluster.lastIndex());
+        this.rows = new StoreReplacement(engine, cluster.lastIndex(), progress);
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +34,19 @@ public final class StoreReplacement {
 
     private final StorageEngine engine;
     private final long mark;
+    private final LongConsumer progress;
     private final WriteBatch batch = new WriteBatch();
+    private long writtenBytes;
 
     /**
      * Creates a replacement.
      *
      * @param engine storage engine
      * @param mark durability mark of the batches
+     * @param progress receives the number of bytes written so far, after each batch
      */
-    public StoreReplacement(StorageEngine engine, long mark) {
+    public StoreReplacement(StorageEngine engine, long mark, LongConsumer progress) {
+        this.progress = progress;
         this.engine = engine;
         this.mark = mark;
     }
@@ -66,7 +71,7 @@ public final class StoreReplacement {
      * @param file content of the snapshot
      */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
-        StoreReplacement rows = new StoreReplacement(engine, snapshot.index());
+        StoreReplacement rows = new StoreReplacement(engine, snapshot.index(), bytes -> {});
         rows.batch().delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();
         for (Bucket bucket : Buckets.ALL) {
@@ -194,6 +199,8 @@ public final class StoreReplacement {
     /** Writes the batch. */
     public void write() {
         engine.write(batch, mark);
+        writtenBytes += batch.sizeBytes();
+        progress.accept(writtenBytes);
         batch.clear();
     }
 }

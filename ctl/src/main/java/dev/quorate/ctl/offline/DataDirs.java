@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.offline;
+
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.Deadline;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.line.Flag;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.offline.StoppedMember;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+
+/** Opens the data directory that a command line names. */
+final class DataDirs {
+    static final Flag DATA_DIR = Flag.string("data-dir", "", "data directory of a stopped member");
+    static final Flag TIMEOUT =
+            Flag.duration("timeout", "10s", "time to wait for a data directory that is in use; 0 for no limit");
+
+    private static final long RETRY_NANOS = 50_000_000;
+
+    private DataDirs() {}
+
+    /** Returns the directory of {@code --data-dir}. Throws {@link IllegalArgumentException} if it does not exist. */
+    static Path named(Arguments arguments) {
+        return Failures.existing(arguments.text(DATA_DIR.name()));
+    }
+
+    /** Opens the store. If the command has the flag {@code --timeout}, waits that long for the member to stop. */
+    static StoppedMember open(Arguments arguments, Console console) throws InterruptedIOException {
+        Path folder = named(arguments);
+        if (arguments.flag(TIMEOUT.name()) == null) {
+            return StoppedMember.open(folder);
+        }
+        long nanos = arguments.nanos(TIMEOUT.name());
+        Deadline deadline = nanos == 0 ? Deadline.none(console.timer()) : Deadline.after(console.timer(), nanos);
+        while (true) {
+            try {
+                return StoppedMember.open(folder);
+            } catch (BootException e) {
+                if (!e.isInUse() || deadline.hasPassed()) {
+                    throw e;
+                }
+            }
+            try {
+                console.timer().pause(RETRY_NANOS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for " + folder);
+            }
+        }
+    }
+}
