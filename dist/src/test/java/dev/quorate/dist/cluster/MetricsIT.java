@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * list also names the metrics that the alert rules and the dashboard of etcd use.
  */
 class MetricsIT {
-    /** Metrics of the engine bbolt only, and of parts that Quorate does not have: the v2 store, the gRPC proxy, Go. */
+    /** Metrics that exist only with the engine bbolt, with the v2 API or in the gRPC proxy, and those of Go. */
     private static final Pattern NOT_PROVIDED =
             Pattern.compile("(etcd_debugging_disk_backend_commit_|etcd_debugging_store_|etcd_grpc_proxy_|go_).*");
 

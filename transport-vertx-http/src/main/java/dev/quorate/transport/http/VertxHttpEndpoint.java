@@ -65,7 +65,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                         ? new ProxyRoutes(proxy, shown, shown::text)
                         : new StatusRoutes(services, shown, shown::text));
         if (http.v2()) {
-            sets.add(new V2Routes(services, shown::text, InstantSource.system()::millis));
+            sets.add(new V2Routes(services, shown, shown::text, InstantSource.system()::millis));
         }
         start(localAddress, AccessRules.of(http), http.gateway(), running -> {
             if (http.gateway()) {

@@ -23,7 +23,7 @@ final class EventBody implements Body {
         this.stream = stream;
         this.stats = stats;
         this.wallMillis = wallMillis;
-        stats.watchers.incrementAndGet();
+        stats.watcherAdded();
     }
 
     /** As in etcd, the response ends when the watch fails. The next request of the client then gets the error. */
@@ -46,7 +46,7 @@ final class EventBody implements Body {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            stats.watchers.decrementAndGet();
+            stats.watcherRemoved();
             watch.close();
         }
     }

@@ -83,7 +83,7 @@ final class KeysHandler implements Handler {
     private CompletableFuture<Reply> serve(KeySpace keys, String method, String path, KeyParameters parameters) {
         Operation operation = operation(method, parameters);
         return execute(keys, method, path, parameters, operation)
-                .whenComplete((event, failure) -> stats.count(operation, failure == null))
+                .whenComplete((event, failure) -> stats.count(operation, parameters.recursive(), failure == null))
                 .thenCompose(event -> maintenance.status().thenApply(status -> page(event, status, parameters)));
     }
 

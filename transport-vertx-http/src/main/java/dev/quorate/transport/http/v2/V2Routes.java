@@ -4,6 +4,7 @@ package dev.quorate.transport.http.v2;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.keys.v2.KeySpaceState;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.Page;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 /** Routes of the v2 API and of the discovery service. Thread-safe. */
 public final class V2Routes implements RouteSet {
     private final Services services;
+    private final Metrics metrics;
     private final Supplier<String> metricsText;
     private final LongSupplier wallMillis;
 
@@ -25,11 +27,13 @@ public final class V2Routes implements RouteSet {
      * Creates the routes.
      *
      * @param services services of the member
+     * @param metrics registry for the metrics of the v2 API
      * @param metricsText returns all metrics in Prometheus' text format
      * @param wallMillis returns the time in milliseconds since 1970-01-01 UTC
      */
-    public V2Routes(Services services, Supplier<String> metricsText, LongSupplier wallMillis) {
+    public V2Routes(Services services, Metrics metrics, Supplier<String> metricsText, LongSupplier wallMillis) {
         this.services = services;
+        this.metrics = metrics;
         this.metricsText = metricsText;
         this.wallMillis = wallMillis;
     }
@@ -38,7 +42,7 @@ public final class V2Routes implements RouteSet {
     public Map<String, Handler> routes() {
         Services all = services.as(Caller.TRUSTED);
         Maintenance maintenance = all.maintenance();
-        StoreStats store = new StoreStats();
+        StoreStats store = new StoreStats(metrics);
         StatsPages stats = new StatsPages(services, metricsText, wallMillis);
         Users users = new Users(services, new KeySpaceState(wallMillis));
         Handler keys = new KeysHandler(users, maintenance, store, wallMillis);
