@@ -9,6 +9,8 @@
 
   <properties>
     <module.name>dev.quorate.proxy</module.name>
+    <!-- The only class that reads the system clock. -->
+    <forbidden.excluded>dev/quorate/proxy/GuardedTimer.class</forbidden.excluded>
   </properties>
 
   <dependencies>
@@ -23,6 +25,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

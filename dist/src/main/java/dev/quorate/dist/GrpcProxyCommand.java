@@ -81,6 +81,7 @@ final class GrpcProxyCommand {
                         positive("max-recv-bytes")),
                 new ServiceOptions(
                         flags.get("namespace"),
+                        flags.get("experimental-leasing-prefix"),
                         flags.isSet("experimental-serializable-ordering"),
                         flags.get("advertise-client-url"),
                         hostName(),
@@ -106,8 +107,6 @@ final class GrpcProxyCommand {
             throw new IllegalArgumentException("invalid advertise-client-url \"\"");
         } else if (flags.isSet("auto-tls") && flags.number("self-signed-cert-validity") == 0) {
             throw new IllegalArgumentException("selfSignedCertValidity is invalid,it should be greater than 0");
-        } else if (!flags.get("experimental-leasing-prefix").isEmpty()) {
-            throw new IllegalArgumentException("--experimental-leasing-prefix is not supported");
         }
         if (flags.isSet("enable-pprof")) {
             LOG.warn("--enable-pprof has no effect: profile the JVM with its own tools");

@@ -28,11 +28,13 @@ public final class GrpcProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
     private static final int RECONNECT_SECONDS = 1;
     private static final int SYNC_SECONDS_MAX = 5;
+    private static final int STOP_SECONDS_MAX = 2;
 
     private final GrpcUpstream upstream;
     private final ScheduledExecutorService timer;
-    private volatile ApiTransport.@Nullable Running transport; // set by start, as are the metrics ports
+    private volatile ApiTransport.@Nullable Running transport; // set by start, as are the next two
     private volatile @Nullable AutoCloseable metricsPorts;
+    private volatile @Nullable ProxyCore core;
 
     private GrpcProxy(GrpcUpstream upstream, ScheduledExecutorService timer) {
         this.upstream = upstream;
@@ -69,7 +71,9 @@ public final class GrpcProxy implements AutoCloseable {
     private void listen(ProxySettings settings, Metrics metrics, FaultHandler faults) throws IOException {
         MemberMetrics pages = new MemberMetrics(
                 settings.connections().tls(), () -> upstream.endpoints().get(0));
-        ProxyCore services = ProxyCore.start(upstream, settings.services(), timer, metrics, pages::read);
+        ProxyCore services =
+                ProxyCore.start(upstream, settings.services(), timer, GuardedTimer::nanos, metrics, pages::read);
+        core = services;
         ApiTransport.Running clients = ServiceLoader.load(ApiTransport.class)
                 .findFirst()
                 .orElseThrow(() -> new IOException("no transport is on the class path: add quorate-transport-grpc"))
@@ -137,6 +141,13 @@ public final class GrpcProxy implements AutoCloseable {
             }
         }
         timer.shutdownNow();
+        ProxyCore services = core;
+        if (services != null) { // claims that are not released expire with their lease
+            services.stop()
+                    .orTimeout(STOP_SECONDS_MAX, TimeUnit.SECONDS)
+                    .handle((done, failure) -> true)
+                    .join();
+        }
         upstream.close();
     }
 }

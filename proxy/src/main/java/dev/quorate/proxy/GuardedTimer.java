@@ -34,4 +34,9 @@ final class GuardedTimer extends ScheduledThreadPoolExecutor {
             }
         }
     }
+
+    /** Returns the time of the clock by which tasks are scheduled. No other class of this module reads it. */
+    static long nanos() {
+        return System.nanoTime();
+    }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,66 @@ class ProxyIT {
         return compare("grpc-proxy", "started gRPC proxy", List.of("--namespace=app/"), Walkthrough.steps("proxy.sh"));
     }
 
+    @Test
+    void sharesALeasingPrefixWithTheProxyOfRealEtcd() throws IOException, InterruptedException {
+        Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
+        List<String> flags = List.of("--experimental-leasing-prefix=claims/", "--namespace=app/");
+        try (ServerProcess member = ServerProcess.start(etcd, work, List.of());
+                ServerProcess real = spawn(etcd, "grpc-proxy", member, flags, work.resolve("real"));
+                ServerProcess quorate =
+                        spawn(TestPrograms.quorate(), "grpc-proxy", member, flags, work.resolve("quorate"))) {
+            real.awaitLine("started gRPC proxy");
+            quorate.awaitLine("started gRPC proxy");
+            quorate.awaitLine("started leasing session");
+            for (ServerProcess reader : List.of(real, quorate)) {
+                for (ServerProcess writer : List.of(real, quorate)) {
+                    String key = "k" + reader.port() + "-" + writer.port();
+                    etcdctl(writer, "put", key, "old");
+                    assertThat(etcdctl(reader, "get", key)).endsWith("old");
+                    assertThat(etcdctl(member, "get", "app/claims/" + key)).isNotEmpty();
+                    member.signal("STOP");
+                    try {
+                        assertThat(etcdctl(reader, "get", key)).endsWith("old");
+                    } finally {
+                        member.signal("CONT");
+                    }
+                    etcdctl(writer, "put", key, "new");
+                    assertThat(etcdctl(reader, "get", key)).endsWith("new");
+                }
+            }
+            etcdctl(quorate, "get", "last");
+            quorate.stop();
+            assertThat(etcdctl(member, "get", "app/claims/last")).isEmpty();
+        }
+    }
+
+    private static String etcdctl(ServerProcess server, String... words) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(List.of(
+                TestPrograms.etcdProgramOrSkip("etcdctl").toString(),
+                "--command-timeout=30s",
+                "--endpoints=" + server.endpoint()));
+        line.addAll(List.of(words));
+        Program result = Program.run(line);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out().strip();
+    }
+
+    private static ServerProcess spawn(
+            Path program, String command, ServerProcess member, List<String> flags, Path folder) throws IOException {
+        int port = FreePort.next();
+        List<String> line = new ArrayList<>(List.of(
+                program.toString(),
+                command,
+                "start",
+                "--endpoints=" + member.endpoint(),
+                "--listen-addr=127.0.0.1:" + port));
+        if (command.equals("grpc-proxy")) {
+            line.add("--advertise-client-url=127.0.0.1:" + port);
+        }
+        line.addAll(flags);
+        return ServerProcess.spawn(new ProcessBuilder(line), Files.createDirectories(folder), port);
+    }
+
     private List<DynamicTest> compare(String command, String readyLine, List<String> flags, List<String> steps)
             throws IOException, InterruptedException {
         Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
@@ -56,18 +117,7 @@ class ProxyIT {
                 ServerProcess member =
                         ServerProcess.start(etcd, Files.createDirectories(folder.resolve("member")), SAME_MEMBER);
                 processes.add(member);
-                int port = FreePort.next();
-                List<String> line = new ArrayList<>(List.of(
-                        program.toString(),
-                        command,
-                        "start",
-                        "--endpoints=" + member.endpoint(),
-                        "--listen-addr=127.0.0.1:" + port));
-                if (command.equals("grpc-proxy")) {
-                    line.add("--advertise-client-url=127.0.0.1:" + port);
-                }
-                line.addAll(flags);
-                ServerProcess proxy = ServerProcess.spawn(new ProcessBuilder(line), folder, port);
+                ServerProcess proxy = spawn(program, command, member, flags, folder);
                 processes.add(proxy);
                 proxy.awaitLine(readyLine);
                 runs.add(Walkthrough.start(proxy.endpoint(), programs, steps, folder));

@@ -20,6 +20,7 @@ import dev.quorate.api.platform.Metrics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class ProxyCore implements ProxyServices {
      * @param upstream the members, with the options of the proxy
      * @param timer for repeated requests
      * @param cache responses to reads
+     * @param leasing claims keys for linearizable reads; null for none
      * @param metrics counts hits and misses
      * @param watches shared watchers
      * @param health health of the cluster
@@ -50,6 +52,7 @@ public final class ProxyCore implements ProxyServices {
             Upstream upstream,
             Timer timer,
             KvCache cache,
+            @Nullable Leasing leasing,
             ProxyMetrics metrics,
             SharedWatches watches,
             Health health,
@@ -71,6 +74,7 @@ public final class ProxyCore implements ProxyServices {
      * @param members the members
      * @param options options of the proxy
      * @param executor runs short tasks on one thread; its shutdown ends the proxy
+     * @param nanos monotonic clock, in nanoseconds
      * @param metrics registry for the metrics of the proxy
      * @param memberMetrics reads the metrics of a member
      * @return the services for callers without a user
@@ -79,13 +83,15 @@ public final class ProxyCore implements ProxyServices {
             Upstream members,
             ServiceOptions options,
             ScheduledExecutorService executor,
+            LongSupplier nanos,
             Metrics metrics,
             Supplier<CompletableFuture<String>> memberMetrics) {
         Timer timer = (task, delayMillis) -> executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         Upstream upstream = AdaptedUpstream.of(members, options);
         ProxyMetrics measured = new ProxyMetrics(metrics);
+        long cacheBytes = Runtime.getRuntime().maxMemory() / CACHE_SHARE;
         // Ordered reads need the revision of a member, so nothing is cached for them.
-        KvCache cache = new KvCache(options.ordered() ? 0 : Runtime.getRuntime().maxMemory() / CACHE_SHARE);
+        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes);
         measured.watchCache(cache);
         Caller anonymous = Caller.client("", "", "");
         LeaderWatch leader = new LeaderWatch(members, timer);
@@ -97,10 +103,16 @@ public final class ProxyCore implements ProxyServices {
             registry = new Registry(upstream, timer, options.registryPrefix(), self);
             registry.register(options.registryTtlSeconds());
         }
+        Leasing leasing = null;
+        if (!options.leasingPrefix().isEmpty()) {
+            leasing = new Leasing(upstream, timer, nanos, Bytes.utf8(options.leasingPrefix()), cacheBytes);
+            leasing.start();
+        }
         Parts parts = new Parts(
                 upstream,
                 timer,
                 cache,
+                leasing,
                 measured,
                 new SharedWatches(upstream, timer, measured),
                 new ClusterHealth(upstream.kv(anonymous), leader),
@@ -108,6 +120,15 @@ public final class ProxyCore implements ProxyServices {
                 self,
                 memberMetrics);
         return new ProxyCore(parts, anonymous);
+    }
+
+    /**
+     * Releases the keys that the proxy has claimed. Call it after the shutdown of the executor.
+     *
+     * @return completes when the members have deleted the claims
+     */
+    public CompletableFuture<?> stop() {
+        return parts.leasing == null ? CompletableFuture.completedFuture(null) : parts.leasing.stop();
     }
 
     @Override
@@ -122,8 +143,9 @@ public final class ProxyCore implements ProxyServices {
 
     @Override
     public Kv kv() {
-        return new CachedKv(
+        Kv kv = new CachedKv(
                 parts.upstream.kv(caller), parts.cache, caller.token().isEmpty(), parts.metrics);
+        return parts.leasing == null ? kv : parts.leasing.wrap(kv, caller);
     }
 
     @Override
