@@ -64,7 +64,9 @@ final class WatchCommand {
         WatchCreateRequest request = request(target.range(), arguments);
         new EventPrinter(console, session.display(), target.program())
                 .print(new Watcher(session.client(), request, true));
-        throw new ExitException(ExitException.INTERRUPTED, "watch is canceled by the server");
+        if (!Thread.currentThread().isInterrupted()) { // by Ctrl-C in the shell
+            throw new ExitException(ExitException.INTERRUPTED, "watch is canceled by the server");
+        }
     }
 
     /**

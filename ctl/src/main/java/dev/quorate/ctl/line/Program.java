@@ -9,6 +9,7 @@ import dev.quorate.ctl.io.ExitException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
 
@@ -18,6 +19,7 @@ public final class Program {
     private static final int SUGGESTION_DISTANCE_MAX = 2;
 
     private final Command root;
+    private final Map<String, String> defaults;
 
     /**
      * Creates a program.
@@ -25,7 +27,18 @@ public final class Program {
      * @param root command that has the name of the program
      */
     public Program(Command root) {
+        this(root, Map.of());
+    }
+
+    /**
+     * Creates a program with other default values.
+     *
+     * @param root command that has the name of the program
+     * @param defaults raw values of flags that a command line does not set, by name
+     */
+    public Program(Command root, Map<String, String> defaults) {
         this.root = root;
+        this.defaults = Map.copyOf(defaults);
     }
 
     /**
@@ -70,8 +83,8 @@ public final class Program {
         }
     }
 
-    private static int run(Command command, List<String> line, Console console) {
-        Arguments arguments = FlagParser.parse(command.allFlags(), line);
+    private int run(Command command, List<String> line, Console console) {
+        Arguments arguments = FlagParser.parse(command.allFlags(), line).withDefaults(defaults);
         Action action = command.action();
         if (arguments.bool("help") || action == null) {
             Help.write(command, console.out());

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.shell;
 
+import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.line.Program;
+import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.text.Words;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
@@ -31,6 +36,7 @@ public final class ShellCommand {
         return new Command("shell", "Runs many commands, one per line")
                 .description("""
                     Runs many commands, one per line, without the name of the program.
+                    Global flags such as --endpoints apply to each command that does not set them.
 
                     On a terminal, the shell has a history and completes commands, flags and keys. Otherwise it reads
                     standard input, and its exit code is 1 if a command has failed.\
@@ -40,9 +46,15 @@ public final class ShellCommand {
 
     private void run(Arguments arguments, Console console) throws IOException {
         Command commands = root.get();
-        Program program = new Program(commands);
+        Map<String, String> globalFlags = new HashMap<>();
+        for (Flag flag : GlobalFlags.all()) {
+            if (arguments.isSet(flag.name())) {
+                globalFlags.put(flag.name(), ByteText.raw(arguments.bytes(flag.name())));
+            }
+        }
+        Program program = new Program(commands, globalFlags);
         if (console.user().isAtTerminal()) {
-            new TerminalShell(commands, console).run(line -> runLine(program, line, console));
+            new TerminalShell(commands, globalFlags, console).run(line -> runLine(program, line, console));
             return;
         }
         int failed = 0;

@@ -4,11 +4,13 @@ package dev.quorate.ctl.shell;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.text.Words;
 import dev.quorate.ctl.tool.CompleteCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
@@ -26,9 +28,11 @@ final class TerminalShell {
     private static final String NOT_STORED = "*password*:*--user*:*user add*:*token*";
 
     private final Command root;
+    private final Map<String, String> globalFlags;
     private final Console console;
 
-    TerminalShell(Command root, Console console) {
+    TerminalShell(Command root, Map<String, String> globalFlags, Console console) {
+        this.globalFlags = globalFlags;
         this.root = root;
         this.console = console;
     }
@@ -47,8 +51,12 @@ final class TerminalShell {
                     .build();
             while (true) {
                 try {
-                    String line = reader.readLine("quorate> ");
-                    commands.accept(ByteText.encode(line));
+                    // Pasted lines arrive as one text.
+                    for (String line : Words.lines(ByteText.encode(reader.readLine("quorate> ")))) {
+                        if (!current.isInterrupted()) {
+                            commands.accept(line);
+                        }
+                    }
                 } catch (UserInterruptException e) {
                     // Ctrl-C discards the line
                 } catch (EndOfFileException e) {
@@ -66,7 +74,7 @@ final class TerminalShell {
             words.add(ByteText.encode(word));
         }
         words.add(ByteText.encode(line.word().substring(0, line.wordCursor())));
-        for (String proposal : CompleteCommand.proposals(root, words, console)) {
+        for (String proposal : CompleteCommand.proposals(root, words, globalFlags, console)) {
             String[] parts = proposal.split("\t", 2);
             candidates.add(new Candidate(parts[0], parts[0], null, parts[1], null, null, true));
         }

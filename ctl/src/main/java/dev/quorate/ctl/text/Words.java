@@ -3,6 +3,8 @@ package dev.quorate.ctl.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 
 /** Splits a line into words. */
@@ -42,6 +44,30 @@ public final class Words {
             }
         }
         return words;
+    }
+
+    /**
+     * Splits a text at line breaks, except in single quotes and after a backslash.
+     *
+     * @param text raw text
+     * @return lines for {@link #split}
+     */
+    public static List<String> lines(String text) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder();
+        // A comment, a continued line, a word in single or double quotes, another word, or one white space.
+        Matcher token = Pattern.compile("(?md)^[ \\t]*#.*|\\\\\\n|'[^']*'|\"(?:[^\"\\\\\\n]|\\\\.)*+\"|\\S+|\\s")
+                .matcher(text);
+        while (token.find()) {
+            if (token.group().equals("\n")) {
+                lines.add(line.toString());
+                line.setLength(0);
+            } else if (!token.group().equals("\\\n")) {
+                line.append(token.group());
+            }
+        }
+        lines.add(line.toString());
+        return lines;
     }
 
     /**

@@ -17,6 +17,7 @@ import dev.quorate.ctl.line.Completion;
 import dev.quorate.ctl.session.Session;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
@@ -49,7 +50,7 @@ public final class CompleteCommand {
         for (int i = 0; i < arguments.count(); i++) {
             line.add(ByteText.raw(arguments.bytes(i)));
         }
-        proposals(root.get(), line, console).forEach(console.out()::println);
+        proposals(root.get(), line, Map.of(), console).forEach(console.out()::println);
     }
 
     /**
@@ -57,10 +58,12 @@ public final class CompleteCommand {
      *
      * @param root the program
      * @param line raw words
+     * @param defaults raw values of flags that the line does not set, by name
      * @param console streams and environment
      * @return lines with a word, a tabulator and a description
      */
-    public static List<String> proposals(Command root, List<String> line, Console console) {
+    public static List<String> proposals(
+            Command root, List<String> line, Map<String, String> defaults, Console console) {
         Completion completion = Completion.of(root, line);
         List<String> proposals = new ArrayList<>();
         completion.candidates().forEach((word, description) -> proposals.add(word + "\t" + description));
@@ -69,7 +72,7 @@ public final class CompleteCommand {
                 && firstArgument
                 && WITH_KEYS.contains(completion.command().name())) {
             Bytes prefix = line.isEmpty() ? Bytes.EMPTY : ByteText.bytes(line.get(line.size() - 1));
-            proposals.addAll(keys(completion.known(), prefix, console));
+            proposals.addAll(keys(completion.known().withDefaults(defaults), prefix, console));
         }
         return proposals;
     }
