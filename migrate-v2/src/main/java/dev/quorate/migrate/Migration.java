@@ -174,7 +174,27 @@ public final class Migration {
         return convert(read(), null, key -> {}, progress, Long.MAX_VALUE);
     }
 
+    /**
+     * Returns whether the member already has the result of this migration. This holds for a member of Quorate, which
+     * keeps v2 keys in its v3 store, unless the settings ask for another directory or for other keys.
+     *
+     * @return true if there is nothing to do; {@link #run} then refuses the member
+     * @throws IllegalArgumentException if there is no member, or if it runs
+     */
+    public boolean isUnnecessary() {
+        boolean keepsAll = target == null && transformer == null && prefix.isEmpty() && ttl != TtlMode.DROP;
+        return keepsAll && !hasV2Store();
+    }
+
     private V2Member read() {
+        if (!hasV2Store()) {
+            throw new IllegalArgumentException(
+                    "data-dir " + source + " has no v2 store: it was written by Quorate, or by etcd 3.6 or later");
+        }
+        return V2Member.read(source.resolve("member").resolve("snap"), logFolder());
+    }
+
+    private boolean hasV2Store() {
         Path member = source.resolve("member");
         if (!Files.isDirectory(member)) {
             throw new IllegalArgumentException("data-dir " + source + " contains no member");
@@ -182,9 +202,8 @@ public final class Migration {
         if (!Files.isDirectory(logFolder())) {
             throw new IllegalArgumentException("wal-dir " + logFolder() + " does not exist");
         }
-        MemberImport.requireEtcd(source);
         MemberImport.requireStopped(logFolder());
-        return V2Member.read(member.resolve("snap"), logFolder());
+        return MemberImport.hasV2Store(source);
     }
 
     private Path logFolder() {

@@ -82,6 +82,11 @@ final class MigratedMemberTest {
         }
         assertThat(catchThrowable(
                         () -> Migration.of(folder, RecordedMember.CLOCK).run(keys -> {})))
-                .hasMessageEndingWith("holds a store of h2, which has no v2 data");
+                .hasMessageContaining("has no v2 store");
+        assertThat(Migration.of(folder, RecordedMember.CLOCK).isUnnecessary()).isTrue();
+        assertThat(Migration.of(folder, RecordedMember.CLOCK)
+                        .target(folder.resolve("copy"))
+                        .isUnnecessary())
+                .isFalse();
     }
 }

@@ -69,6 +69,11 @@ final class V2MigrationCommand {
         Migration migration = migration(arguments, console, Path.of(dataDir));
         Progress progress = new Progress(console, "migrate");
         Failures.report("", "", () -> {
+            if (migration.isUnnecessary()) {
+                console.out().println("no v2 keys to migrate");
+                console.err().println("all keys of " + dataDir + " are in the v3 store already; nothing was changed");
+                return;
+            }
             MigrationReport report = arguments.bool("dry-run")
                     ? migration.dryRun(keys -> progress.update(keys, 0))
                     : migration.run(keys -> progress.update(keys, 0));

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves data from the v2 API of real etcd 3.4 to Quorate. */
 class MigrationIT {
@@ -80,6 +82,25 @@ class MigrationIT {
                 TestPrograms.etcdProgramOrSkip("etcdutl").toString(),
                 "hashkv",
                 dataDir.resolve("member").resolve("snap").resolve("db").toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bbolt", "rocksdb"})
+    void aMemberOfQuorateNeedsNoMigration(String storage) throws IOException, InterruptedException {
+        try (ServerProcess server =
+                ServerProcess.start(TestPrograms.quorate(), work, List.of("--enable-v2", "--storage=" + storage))) {
+            write(server.endpoint());
+            server.stop();
+        }
+
+        assertThat(run(ours("etcdctl").toString(), "migrate", "--data-dir=" + work.resolve("data")))
+                .endsWith("no v2 keys to migrate\n");
+
+        try (ServerProcess server =
+                ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=" + storage))) {
+            assertThat(run(ours("etcdctl").toString(), "--endpoints=" + server.endpoint(), "get", "/foo"))
+                    .isEqualTo("/foo\nbar\n");
+        }
     }
 
     @Test

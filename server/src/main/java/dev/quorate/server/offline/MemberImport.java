@@ -148,16 +148,31 @@ public final class MemberImport implements AutoCloseable {
     }
 
     /**
-     * Checks that a data directory was written by etcd.
+     * Returns whether a data directory was written by etcd 3.5 or earlier. Later versions have no v2 keys, and Quorate
+     * keeps them in its v3 store.
      *
-     * @param data the data directory
-     * @throws IllegalArgumentException if it has a store of another engine than that of etcd
+     * @param data the data directory of a stopped member
+     * @return false if it has a storage version, or another engine than that of etcd
+     * @throws dev.quorate.api.snapshot.SnapshotException if the store is damaged
      */
-    public static void requireEtcd(Path data) {
-        DataDir.storedEngine(data).filter(engine -> !engine.equals("bbolt")).ifPresent(engine -> {
-            throw new IllegalArgumentException(
-                    "data dir " + data + " holds a store of " + engine + ", which has no v2 data");
-        });
+    public static boolean hasV2Store(Path data) {
+        String engine = DataDir.storedEngine(data).orElse("");
+        if (!engine.equals("bbolt")) {
+            return engine.isEmpty(); // etcd 2 has no v3 store
+        }
+        try (SnapshotFile file = SnapshotFormats.find()
+                .open(data.resolve("member").resolve("snap").resolve("db"))) {
+            if (file.buckets().contains(Buckets.META.name())) {
+                try (Cursor rows = file.scan(Buckets.META.name())) {
+                    while (rows.next()) {
+                        if (rows.key().equals(Buckets.STORAGE_VERSION)) {
+                            return false;
+                        }
+                    }
+                }
+            }
+            return true;
+        }
     }
 
     private static boolean isFree(Path file) throws IOException {
@@ -173,7 +188,6 @@ public final class MemberImport implements AutoCloseable {
      *
      * @param database the file {@code member/snap/db} of a stopped member
      * @return index of the last log entry that has changed a key in this store; 0 if there is none
-     * @throws IllegalArgumentException if it was written by Quorate, or by etcd 3.6 or later
      * @throws dev.quorate.api.snapshot.SnapshotException if the file is damaged
      */
     public long copy(Path database) {
@@ -191,9 +205,6 @@ public final class MemberImport implements AutoCloseable {
                             add(Buckets.META, rows.key(), rows.value());
                         } else if (rows.key().equals(Buckets.CONSISTENT_INDEX)) {
                             applied = Buckets.longValue(rows.value());
-                        } else if (rows.key().equals(Buckets.STORAGE_VERSION)) {
-                            throw new IllegalArgumentException(database + " has the storage version "
-                                    + rows.value().toUtf8() + ", which has no v2 data");
                         }
                     }
                 }
