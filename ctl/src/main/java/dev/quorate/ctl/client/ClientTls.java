@@ -121,8 +121,9 @@ final class ClientTls {
         return factory.getTrustManagers();
     }
 
+    /** The store stays in memory. PKCS #12 would spend 0.1 s on deriving a key from the empty password. */
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, NO_PASSWORD);
         return store;
     }
