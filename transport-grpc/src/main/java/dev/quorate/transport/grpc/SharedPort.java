@@ -240,6 +240,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             context.pipeline().addAfter(context.name(), null, grpcHandler);
             context.pipeline()
                     .addAfter(context.name(), null, new PingAckDelay(new PingedConnection(http2), pingMinNanos));
+            context.pipeline().addAfter(context.name(), null, new WriteTurns());
             events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(context, event)));
             context.pipeline().remove(this);
         }
