@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * {@code server/etcdserver/txn/range.go}.
  */
 final class RangeReader {
+    /** Size from which on the whole response is estimated. Repeated doubling would allocate it up to four times. */
+    private static final int SAMPLE_BYTES = 128 << 10;
+
     private final VersionIndex.View index;
     private final RecordReader records;
     private final long revision;
@@ -101,11 +104,15 @@ final class RangeReader {
                 more[0] = true;
                 return false;
             }
+            int bytesBefore = kvs.sizeBytes();
             if (request.keysOnly()) {
                 kvs.add(withoutValue(Bytes.wrap(key, offset, length), version));
             } else {
                 int size = records.read(version.main(), version.sub());
                 kvs.add(records.array, 0, size);
+            }
+            if (bytesBefore < SAMPLE_BYTES && kvs.sizeBytes() >= SAMPLE_BYTES) {
+                kvs.expect(Math.min(limit, index.count(request.range(), at)));
             }
             return true;
         });

@@ -252,7 +252,12 @@ public final class ProtoWriter {
         return Bytes.wrap(buffer, 0, position);
     }
 
-    private void ensure(int more) {
+    /**
+     * Makes room, so that the next writes copy nothing.
+     *
+     * @param more number of bytes
+     */
+    public void ensure(int more) {
         if (buffer.length - position < more) {
             buffer = Arrays.copyOf(buffer, capacity(buffer.length, (long) position + more));
         }

@@ -84,6 +84,9 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
 
     /** Builder of a list. Not thread-safe. */
     public static final class Builder {
+        /** Limits the waste if later records are smaller. */
+        private static final int EXPECTED_BYTES_MAX = 8 << 20;
+
         private final ProtoWriter writer = new ProtoWriter(256);
         private int[] ends = new int[8];
         private int size;
@@ -126,6 +129,16 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
         public Builder add(byte[] source, int offset, int length) {
             writer.bytesAlways(FIELD, source, offset, length);
             return counted();
+        }
+
+        /**
+         * Makes room for more records, on the assumption that they are as large as those added so far.
+         *
+         * @param total expected number of all records; only a hint
+         */
+        public void expect(long total) {
+            double bytes = (double) writer.size() / Math.max(1, size) * (total - size) * 1.05;
+            writer.ensure((int) Math.min(bytes, EXPECTED_BYTES_MAX));
         }
 
         private Builder counted() {
