@@ -11,17 +11,22 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call with one request and a stream of responses. A response is produced only when the connection can take it, so a
- * slow client costs the memory of one response.
+ * Call with one request and a stream of responses. Responses are produced in batches, and only when the connection can
+ * take them, so a slow client costs the memory of one batch.
  *
  * <p>Responses are produced on the pool and sent on the event loop.
  */
 final class ServerStreamCall extends ServerCall.Listener<Bytes> {
+    /** A batch ends with the response that reaches this size. Each batch costs two switches between threads. */
+    private static final int BATCH_BYTES = 256 << 10;
+
     /**
      * Handler of the calls of one RPC.
      *
@@ -123,26 +128,39 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
     }
 
     private void produce(ResponseStream source) {
+        List<Bytes> batch = new ArrayList<>();
+        Runnable then = fill(batch, source);
+        replies.offer(call, () -> send(batch, then));
+    }
+
+    /** Adds responses to a batch. Returns the step that follows after they are sent. */
+    private Runnable fill(List<Bytes> batch, ResponseStream source) {
         try {
-            Bytes response = source.next();
-            replies.offer(call, () -> send(response));
+            long bytes = 0;
+            while (bytes < BATCH_BYTES) {
+                Bytes response = source.next();
+                if (response == null) {
+                    return () -> end(Status.OK);
+                }
+                batch.add(response);
+                bytes += response.length();
+            }
+            return this::produceNext;
         } catch (RuntimeException | Error e) {
-            replies.offer(call, () -> {
-                producing = false;
-                end(Failures.statusOfStream(e));
-            });
+            return () -> end(Failures.statusOfStream(e));
         }
     }
 
-    private void send(@Nullable Bytes response) {
-        producing = false;
-        if (response == null || ended) {
-            end(Status.OK);
-            return;
+    private void send(List<Bytes> batch, Runnable then) {
+        try {
+            for (int i = 0; i < batch.size() && !ended; i++) {
+                sendHeaders();
+                call.sendMessage(batch.get(i));
+            }
+        } finally {
+            producing = false;
         }
-        sendHeaders();
-        call.sendMessage(response);
-        produceNext();
+        then.run();
     }
 
     private void sendHeaders() {
