@@ -13,6 +13,8 @@ import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -91,12 +93,15 @@ class ConversionKillIT {
      * takes only a few milliseconds.
      */
     private void kill(Process process, boolean whileReplacing, long millisMax, Random random)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         if (whileReplacing) {
             Path writing = work.resolve("data/member/converting.tmp");
             while (!Files.exists(writing) && !process.waitFor(1, TimeUnit.MILLISECONDS)) {}
-            while (Files.exists(writing) && process.isAlive()) {
-                Thread.onSpinWait();
+            try (WatchService changes = writing.getFileSystem().newWatchService()) {
+                work.resolve("data/member").register(changes, StandardWatchEventKinds.ENTRY_DELETE);
+                while (Files.exists(writing) && process.isAlive()) {
+                    changes.poll(100, TimeUnit.MILLISECONDS); // returns at the rename
+                }
             }
             process.waitFor(random.nextInt(20), TimeUnit.MILLISECONDS);
         } else {
