@@ -177,8 +177,11 @@ final class PeerServer {
             warn("ignored streaming request; ID mismatch", id);
             PeerResponses.text(response, PeerResponses.PRECONDITION_FAILED, "to field mismatch");
         } else {
-            StreamWriter writer =
-                    new StreamWriter(type, request, context.network().sockets());
+            StreamWriter writer = new StreamWriter(
+                    type,
+                    request,
+                    context.network().sockets(),
+                    () -> context.network().execute(peer::flush));
             response.closeHandler(none -> peer.streamClosed(writer));
             response.exceptionHandler(failure -> peer.streamClosed(writer));
             response.setChunked(true).writeHead();

@@ -25,17 +25,20 @@ final class StreamWriter {
     private final HttpServerResponse response;
     private final StreamEncoder encoder;
     private final PeerSockets sockets;
+    private final Runnable flushLater;
     private long lastWriteNanos = Nanos.now();
     private boolean full;
     private long fullSinceNanos;
 
-    StreamWriter(StreamType type, HttpServerRequest request, PeerSockets sockets) {
+    StreamWriter(StreamType type, HttpServerRequest request, PeerSockets sockets, Runnable flushLater) {
+        this.flushLater = flushLater;
         this.sockets = sockets;
         this.type = type;
         this.request = request;
         this.response = request.response();
         this.encoder = new StreamEncoder(type);
         response.setWriteQueueMaxSize(QUEUE_BYTES_MAX);
+        response.drainHandler(none -> flushLater.run());
     }
 
     StreamType type() {
@@ -46,6 +49,11 @@ final class StreamWriter {
     long write(Outbox queue) {
         long sum = 0;
         while (!isFull()) {
+            if (sum >= QUEUE_BYTES_MAX) {
+                // The connection reports a full queue only after the current task, and other members wait meanwhile.
+                flushLater.run();
+                break;
+            }
             OutboundMessage next = queue.poll();
             if (next == null) {
                 break;
