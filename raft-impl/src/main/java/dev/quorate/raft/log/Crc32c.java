@@ -60,8 +60,12 @@ final class Crc32c {
         }
         for (int k = 1; k < tables.length; k++) {
             for (int position = 0; position < 4; position++) {
-                for (int b = 0; b < 256; b++) {
-                    tables[k][position][b] = apply(tables[k - 1], tables[k - 1][position][b]);
+                int[] row = tables[k][position];
+                for (int bit = 1; bit < 256; bit <<= 1) {
+                    int shifted = apply(tables[k - 1], tables[k - 1][position][bit]);
+                    for (int lower = 0; lower < bit; lower++) {
+                        row[bit | lower] = shifted ^ row[lower];
+                    }
                 }
             }
         }
