@@ -45,6 +45,9 @@ public final class Wal implements RaftLog {
     /** Size after which a new file is started, as in etcd. */
     public static final long SEGMENT_BYTES = 64_000_000;
 
+    /** Size of the first file. A new member has to fill it with zeros before it can start, so it is smaller. */
+    static final long FIRST_SEGMENT_BYTES = 8 << 20;
+
     private static final int BUFFER_BYTES_MIN = 1 << 20;
 
     /** Larger buffers are released after the write. */
@@ -81,6 +84,7 @@ public final class Wal implements RaftLog {
     private final RecordBuffer records;
     private ByteBuffer direct = aligned(BUFFER_BYTES_MIN);
     private @Nullable LogFile current;
+    private long capacity; // of the current file, in bytes
     private long position;
     private long lastIndex;
     private HardState state = HardState.EMPTY;
@@ -223,8 +227,9 @@ public final class Wal implements RaftLog {
      */
     private void resume(WalEnd end) throws IOException {
         WalSegment last = segments.getLast();
-        long room = options.segmentBytes() - end.validEnd();
-        boolean zeroes = files.size(last.name()) >= options.segmentBytes();
+        capacity = Math.min(files.size(last.name()), options.segmentBytes());
+        long room = capacity - end.validEnd();
+        boolean zeroes = capacity >= sizeOf(last);
         if (!end.torn() && end.validEnd() % LogFiles.ALIGNMENT == 0 && room > 0 && zeroes) {
             files.sync(last.name()); // its entries count as durable from now on
             current = files.open(last.name());
@@ -245,7 +250,8 @@ public final class Wal implements RaftLog {
     private void startSegment(WalSegment segment) throws IOException {
         LogFile before = current;
         try {
-            current = pipeline.take();
+            capacity = sizeOf(segment);
+            current = segment.number() == 0 ? files.create(FilePipeline.NAME, capacity) : pipeline.take();
             position = 0;
             records.crc();
             records.metadata(metadata);
@@ -262,6 +268,10 @@ public final class Wal implements RaftLog {
                 before.close();
             }
         }
+    }
+
+    private long sizeOf(WalSegment segment) {
+        return segment.number() == 0 ? Math.min(FIRST_SEGMENT_BYTES, options.segmentBytes()) : options.segmentBytes();
     }
 
     /** Splits a large write into several durable ones, so that none needs much memory. */
@@ -355,7 +365,7 @@ public final class Wal implements RaftLog {
         }
         try {
             flush();
-            if (position >= options.segmentBytes()) {
+            if (position >= capacity) {
                 long number = segments.getLast().number() + 1;
                 startSegment(new WalSegment(number, lastIndex + 1));
             }
@@ -389,7 +399,8 @@ public final class Wal implements RaftLog {
         if (size > BUFFER_BYTES_MAX) {
             direct = aligned(BUFFER_BYTES_MIN);
         }
-        if (position >= options.segmentBytes() / 2) {
+        // A small file is full sooner, so its successor is prepared earlier.
+        if (position >= (capacity < options.segmentBytes() ? capacity / 8 : capacity / 2)) {
             pipeline.prepare();
         }
         options.observer().written(size, options.nanoTime().getAsLong() - startNanos);

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the log with real files. */
 class WalTest {
@@ -42,16 +44,12 @@ class WalTest {
     }
 
     private WalOptions options() {
+        return options(SEGMENT_BYTES);
+    }
+
+    private WalOptions options(long segmentBytes) {
         return new WalOptions(
-                files,
-                folder.resolve("snap"),
-                SEGMENT_BYTES,
-                2,
-                2,
-                true,
-                () -> Bytes.EMPTY,
-                () -> 0,
-                Wal.Observer.NONE);
+                files, folder.resolve("snap"), segmentBytes, 2, 2, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
     }
 
     private Wal reopen() {
@@ -97,6 +95,30 @@ class WalTest {
         }
         assertThat(segments()).hasSize(1);
         assertThat(Wal.read(files).orElseThrow().entries()).isEqualTo(entriesOf(15));
+    }
+
+    /** The first file has the full size if etcd or an earlier version has created it. */
+    @ParameterizedTest
+    @ValueSource(longs = {Wal.FIRST_SEGMENT_BYTES, Wal.FIRST_SEGMENT_BYTES + (2 << 20)})
+    void fillsTheFirstFileAcrossRestartsAndContinuesInOneOfFullSize(long firstBytes) throws IOException {
+        WalOptions options = options(Wal.FIRST_SEGMENT_BYTES + (2 << 20));
+        Wal.create(options, 7, 8).close();
+        Path first = segments().get(0);
+        assertThat(first).hasSize(Wal.FIRST_SEGMENT_BYTES);
+        Files.write(first, Arrays.copyOf(Files.readAllBytes(first), (int) firstBytes));
+
+        Bytes value = Bytes.wrap(new byte[2 << 20]);
+        long count = firstBytes / value.length();
+        for (long index = 1; index <= count; index++) {
+            assertThat(segments()).containsExactly(first);
+            try (Wal wal = Wal.open(options, Wal.read(files).orElseThrow())) {
+                wal.append(List.of(new Entry(2, index, EntryType.NORMAL, value)), new HardState(2, 7, index));
+            }
+        }
+
+        assertThat(segments()).hasSize(2);
+        assertThat(segments().get(1)).hasSize(options.segmentBytes());
+        assertThat(Wal.read(files).orElseThrow().lastIndex()).isEqualTo(count);
     }
 
     private static List<Entry> entriesOf(int count) {
