@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -106,6 +107,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
         if (url.tls() && tls != null) {
             new TlsOptions(tls.server(), tls.clientAuth(), tls.versions(), tls.cipherSuites()).enable(options);
         }
+        SocketAddress address = PeerNetwork.listenAddress(url);
         Future<HttpServer> bound = Future.future(promise -> network.execute(() -> network.vertx()
                 .createHttpServer(options)
                 .connectionHandler(PeerNetwork::ignoreFailure)
@@ -113,7 +115,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
                         .addKeyValue("error", TlsOptions.reasonOf(failure))
                         .log("rejected connection on peer endpoint"))
                 .requestHandler(server::serve)
-                .listen(PeerNetwork.address(url))
+                .listen(address)
                 .onComplete(promise)));
         return await(bound, START_SECONDS_MAX, "cannot listen on " + url);
     }

@@ -20,6 +20,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,11 @@ final class PeerNetwork {
 
     private final Vertx vertx;
     private final Context loop;
-    private final HttpClient streams;
-    private final HttpClient requests;
+    private final @Nullable PeerTls tls;
     private final long dialTimeoutMillis;
     private final PeerSockets sockets;
+    private @Nullable HttpClient streams; // both are created on first use, because a single member needs neither
+    private @Nullable HttpClient requests;
     private long refusalLoggedNanos = Nanos.now() - REFUSAL_INTERVAL_NANOS; // confined to the event loop
 
     /**
@@ -56,6 +59,7 @@ final class PeerNetwork {
      * @param failed called with exceptions that no handler has caught
      */
     PeerNetwork(@Nullable PeerTls tls, long dialTimeoutNanos, PeerSockets sockets, Consumer<Throwable> failed) {
+        this.tls = tls;
         this.sockets = sockets;
         vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(1)
@@ -68,9 +72,6 @@ final class PeerNetwork {
         vertx.exceptionHandler(failed::accept);
         loop = vertx.getOrCreateContext();
         dialTimeoutMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(dialTimeoutNanos));
-        streams = client(tls, options().setReadIdleTimeout((int)
-                Math.max(1, TimeUnit.NANOSECONDS.toSeconds(sockets.readTimeoutNanos()))));
-        requests = client(tls, options());
     }
 
     PeerSockets sockets() {
@@ -87,7 +88,7 @@ final class PeerNetwork {
                 .setConnectTimeout((int) Math.min(Integer.MAX_VALUE, dialTimeoutMillis));
     }
 
-    private HttpClient client(@Nullable PeerTls tls, HttpClientOptions options) {
+    private HttpClient client(HttpClientOptions options) {
         HttpClientConfig config = new HttpClientConfig(options.setVerifyHost(true));
         if (!sockets.localAddress().isEmpty()) { // not in the options: Vert.x 5.2 does not copy it from there
             config.getTcpConfig().setLocalAddress(SocketAddress.inetSocketAddress(0, sockets.localAddress()));
@@ -134,12 +135,19 @@ final class PeerNetwork {
     }
 
     /** Returns the client for streams. It closes connections that are silent for the read timeout. */
-    HttpClient streams() {
+    synchronized HttpClient streams() {
+        if (streams == null) {
+            long idleSeconds = Math.max(1, TimeUnit.NANOSECONDS.toSeconds(sockets.readTimeoutNanos()));
+            streams = client(options().setReadIdleTimeout((int) idleSeconds));
+        }
         return streams;
     }
 
     /** Returns the client for all requests except streams. */
-    HttpClient requests() {
+    synchronized HttpClient requests() {
+        if (requests == null) {
+            requests = client(options());
+        }
         return requests;
     }
 
@@ -155,7 +163,19 @@ final class PeerNetwork {
                 .setURI(path));
     }
 
-    static SocketAddress address(PeerUrl url) {
+    /** Resolves the host with the JDK, which may block. Vert.x would start its DNS client, even for an IP address. */
+    static SocketAddress listenAddress(PeerUrl url) throws IOException {
+        if (url.isUnix()) {
+            return address(url);
+        }
+        InetSocketAddress resolved = new InetSocketAddress(url.host(), url.port());
+        if (resolved.isUnresolved()) {
+            throw new IOException("cannot listen on " + url + ": unknown host");
+        }
+        return SocketAddress.inetSocketAddress(resolved);
+    }
+
+    private static SocketAddress address(PeerUrl url) {
         return url.isUnix()
                 ? SocketAddress.domainSocketAddress(url.host())
                 : SocketAddress.inetSocketAddress(url.port(), url.host());
