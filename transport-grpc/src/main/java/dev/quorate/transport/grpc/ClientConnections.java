@@ -7,7 +7,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -25,6 +28,7 @@ final class ClientConnections {
     private static final int DESCRIPTOR_SHARE = 4;
 
     private static final int CLOSE_MILLIS_MAX = 1000;
+    private static final String OPEN_FILES = "Max open files";
 
     private final int limit;
     private final Set<Channel> connections = new LinkedHashSet<>(); // without a request
@@ -36,10 +40,24 @@ final class ClientConnections {
 
     /** Creates an empty set with a limit that suits the process. */
     static ClientConnections ofProcess() {
-        long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        return new ClientConnections((int) Math.max(1, Math.min(CONNECTIONS_MAX, descriptorsMax() / DESCRIPTOR_SHARE)));
+    }
+
+    /** Returns the limit of open files. Prefers Linux's file, because the management beans take 25 ms to load. */
+    static long descriptorsMax() {
+        try {
+            for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
+                if (line.startsWith(OPEN_FILES)) {
+                    return Long.parseLong(
+                            line.substring(OPEN_FILES.length()).strip().split(" ", 2)[0]);
+                }
+            }
+        } catch (IOException | NumberFormatException e) {
+            // not Linux
+        }
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        return new ClientConnections((int) Math.max(1, Math.min(CONNECTIONS_MAX, descriptors / DESCRIPTOR_SHARE)));
     }
 
     /** Adds a new connection, and closes the oldest one if there are too many. */

@@ -24,12 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** Binds the RPCs of {@link RpcTable} to gRPC calls. */
 final class ServiceMethods {
-    private static final List<FileDescriptor> FILES =
-            List.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor());
-
     private final CallAdmission admission;
     private final Executor pool;
     private final CallLog log;
@@ -59,21 +57,13 @@ final class ServiceMethods {
             services.computeIfAbsent(service, name -> new ArrayList<>()).add(rpc);
         }
         return services.entrySet().stream()
-                .map(service -> methods.define(descriptorOf(service.getKey()), service.getValue()))
+                .map(service -> methods.define(new Schema(service.getKey()), service.getValue()))
                 .toList();
     }
 
-    private static ServiceDescriptor descriptorOf(String service) {
-        return FILES.stream()
-                .flatMap(file -> file.getServices().stream())
-                .filter(descriptor -> descriptor.getFullName().equals(service))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no .proto file declares service " + service));
-    }
-
-    private ServerServiceDefinition define(ServiceDescriptor service, List<Rpc> rpcs) {
+    private ServerServiceDefinition define(Schema service, List<Rpc> rpcs) {
         io.grpc.ServiceDescriptor.Builder descriptor =
-                io.grpc.ServiceDescriptor.newBuilder(service.getFullName()).setSchemaDescriptor(new Schema(service));
+                io.grpc.ServiceDescriptor.newBuilder(service.name()).setSchemaDescriptor(service);
         List<ServerMethodDefinition<Bytes, Bytes>> methods =
                 rpcs.stream().map(rpc -> define(service, rpc)).toList();
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
@@ -82,9 +72,8 @@ final class ServiceMethods {
         return definition.build();
     }
 
-    private ServerMethodDefinition<Bytes, Bytes> define(ServiceDescriptor service, Rpc rpc) {
+    private ServerMethodDefinition<Bytes, Bytes> define(Schema service, Rpc rpc) {
         String name = Objects.requireNonNull(io.grpc.MethodDescriptor.extractBareMethodName(rpc.name()));
-        MethodDescriptor schema = Objects.requireNonNull(service.findMethodByName(name), rpc.name());
         MethodType type = switch (rpc.kind()) {
             case UNARY -> MethodType.UNARY;
             case SERVER_STREAMING -> MethodType.SERVER_STREAMING;
@@ -96,7 +85,7 @@ final class ServiceMethods {
                         .setFullMethodName(rpc.name())
                         .setRequestMarshaller(admission.requests())
                         .setResponseMarshaller(RawMarshaller.INSTANCE)
-                        .setSchemaDescriptor(new MethodSchema(schema))
+                        .setSchemaDescriptor(new MethodSchema(service, name))
                         .build(),
                 handlerOf(rpc));
     }
@@ -116,34 +105,40 @@ final class ServiceMethods {
         throw new IllegalArgumentException("no call handler for " + rpc.name());
     }
 
-    /** Schema of a service for gRPC's reflection service. */
-    private record Schema(ServiceDescriptor service) implements ProtoServiceDescriptorSupplier {
+    /**
+     * Schema of a service for gRPC's reflection service. The descriptors are loaded on demand, which shortens a start.
+     */
+    private record Schema(String name) implements ProtoServiceDescriptorSupplier {
         @Override
         public ServiceDescriptor getServiceDescriptor() {
-            return service;
+            return Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+                    .flatMap(file -> file.getServices().stream())
+                    .filter(descriptor -> descriptor.getFullName().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalStateException("no .proto file declares service " + name));
         }
 
         @Override
         public FileDescriptor getFileDescriptor() {
-            return service.getFile();
+            return getServiceDescriptor().getFile();
         }
     }
 
     /** Schema of a method for gRPC's reflection service. */
-    private record MethodSchema(MethodDescriptor method) implements ProtoMethodDescriptorSupplier {
+    private record MethodSchema(Schema service, String name) implements ProtoMethodDescriptorSupplier {
         @Override
         public MethodDescriptor getMethodDescriptor() {
-            return method;
+            return Objects.requireNonNull(getServiceDescriptor().findMethodByName(name), name);
         }
 
         @Override
         public ServiceDescriptor getServiceDescriptor() {
-            return method.getService();
+            return service.getServiceDescriptor();
         }
 
         @Override
         public FileDescriptor getFileDescriptor() {
-            return method.getFile();
+            return service.getFileDescriptor();
         }
     }
 }
