@@ -45,7 +45,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
         FlagParser parser = new FlagParser(flags);
         Map<String, String> values = new HashMap<>();
         try {
-            ParseResult parsed = new CommandLine(parser.command(), parser).parseArgs(line.toArray(new String[0]));
+            ParseResult parsed = new CommandLine(parser.command(line), parser).parseArgs(line.toArray(new String[0]));
             for (Flag flag : flags.values()) {
                 OptionSpec option = parsed.matchedOption("--" + flag.name());
                 if (option != null) { // the last value wins, except for lists
@@ -60,7 +60,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
         return new Arguments(flags, values, parser.words, parser.beforeDashes);
     }
 
-    private CommandSpec command() {
+    private CommandSpec command(List<String> line) {
         CommandSpec command = CommandSpec.wrapWithoutInspection(null, this);
         command.parser()
                 .allowOptionsAsOptionParameters(true)
@@ -71,12 +71,24 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
         command.addOption(OptionSpec.builder("--").preprocessor(this).build());
         for (Flag flag : flags.values()) {
             String name = "--" + flag.name();
+            if (flag.letter() == 0 && !mentions(line, name)) {
+                continue; // each option adds to the start time
+            }
             String[] names = flag.letter() == 0 ? new String[] {name} : new String[] {name, "-" + flag.letter()};
             command.addOption(
                     OptionSpec.builder(names).arity("1").preprocessor(this).build());
         }
         return command.addPositional(
                 PositionalParamSpec.builder().index("0..*").preprocessor(this).build());
+    }
+
+    private static boolean mentions(List<String> line, String name) {
+        for (String word : line) {
+            if (word.contains(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Replaces the factory of picocli, which looks for Groovy in all jars. Only annotated classes need one. */

@@ -60,14 +60,14 @@ public final class CompletionCommand {
      */
     public static Command create(String program) {
         return new Command("completion [bash|zsh|fish|powershell]", "Prints a script that completes command lines")
-                .description(String.format(Locale.ROOT, """
+                .description("""
                     Prints a script that completes command lines in a shell, including keys.
 
-                      bash:        source <(%1$s completion bash)
-                      zsh:         %1$s completion zsh > "${fpath[1]}/_%1$s"
-                      fish:        %1$s completion fish > ~/.config/fish/completions/%1$s.fish
-                      PowerShell:  %1$s completion powershell | Out-String | Invoke-Expression\
-                    """, program))
+                      bash:        source <(PROGRAM completion bash)
+                      zsh:         PROGRAM completion zsh > "${fpath[1]}/_PROGRAM"
+                      fish:        PROGRAM completion fish > ~/.config/fish/completions/PROGRAM.fish
+                      PowerShell:  PROGRAM completion powershell | Out-String | Invoke-Expression\
+                    """.replace("PROGRAM", program))
                 .runs(new CompletionCommand(program)::run);
     }
 
