@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  * list also names the metrics that the alert rules and the dashboard of etcd use.
  */
 class MetricsIT {
-    /** Metrics that exist only with the engine bbolt, with the v2 API or in the gRPC proxy, and those of Go. */
+    /** Metrics that exist only with the engine bbolt or with the v2 API. */
     private static final Pattern NOT_PROVIDED =
-            Pattern.compile("(etcd_debugging_disk_backend_commit_|etcd_debugging_store_|etcd_grpc_proxy_|go_).*");
+            Pattern.compile("(etcd_debugging_disk_backend_commit_|etcd_debugging_store_(reads|writes)).*");
 
     /** Exists in etcd only after the first failure. */
     private static final String SENT_FAILURES = "etcd_network_peer_sent_failures_total";
@@ -106,6 +106,9 @@ class MetricsIT {
                         types.containsKey(plain) ? plain : plain + Objects.requireNonNullElse(sample.group(2), "");
                 Matcher label = LABEL.matcher(Objects.requireNonNullElse(sample.group(3), ""));
                 while (label.find()) {
+                    if (label.group(1).equals("quantile")) {
+                        continue; // the JVM reports only number and total time of its collections
+                    }
                     if (!label.group(1).equals("le")) {
                         labels.computeIfAbsent(name, first -> new TreeSet<>()).add(label.group(1));
                     } else if (!label.group(2).equals("+Inf")) {

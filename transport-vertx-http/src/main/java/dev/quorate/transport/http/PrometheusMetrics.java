@@ -22,6 +22,7 @@ public final class PrometheusMetrics implements Metrics {
     private final Queue<Runnable> pending = new ConcurrentLinkedQueue<>();
     private final AtomicInteger scraping = new AtomicInteger();
     private final ProcessMetricsText process = new ProcessMetricsText();
+    private final GoRuntimeText runtime = new GoRuntimeText();
 
     /** Creates a registry with the metrics of the process. */
     public PrometheusMetrics() {
@@ -83,6 +84,8 @@ public final class PrometheusMetrics implements Metrics {
             register();
             TextFormat text = new TextFormat();
             families.values().forEach(family -> family.write(text));
+            OptionalParts.writeUnused(text, families.keySet());
+            runtime.write(text);
             String all = text + process.text() + LinuxProcessText.text();
             scrapes("200").add(1);
             return all;
