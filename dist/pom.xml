@@ -51,7 +51,7 @@
             <id>libraries</id><phase>prepare-package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/quorate/lib</outputDirectory>
+              <outputDirectory>${project.build.directory}/libraries</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
             </configuration>
           </execution>

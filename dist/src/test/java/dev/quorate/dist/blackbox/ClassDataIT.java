@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.TestPrograms;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,5 +24,23 @@ class ClassDataIT {
 
         assertThat(listing.out().lines().filter(line -> line.contains("sun.security.ssl.Finished")))
                 .isNotEmpty();
+    }
+
+    @Test
+    void archivesTheClassesOfAMovedDistribution(@TempDir Path work) throws IOException, InterruptedException {
+        Path home = TestPrograms.quorate().resolveSibling("..").normalize();
+        Path moved = work.resolve("new place");
+        assertThat(Program.run(List.of("cp", "-R", home.toString(), moved.toString()))
+                        .exitCode())
+                .isZero();
+        List<String> version = List.of(moved.resolve("bin/quoratectl").toString(), "version");
+        Map<String, String> needsArchive = Map.of("QUORATE_JAVA_OPTS", "-Xshare:on");
+        assertThat(Program.run(version, needsArchive).exitCode()).isNotZero();
+
+        Program archiving =
+                Program.run(List.of(moved.resolve("bin/quorate-archive-classes").toString(), "quoratectl"));
+
+        assertThat(archiving).isEqualTo(new Program(0, "", ""));
+        assertThat(Program.run(version, needsArchive).exitCode()).isZero();
     }
 }
