@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,10 +46,12 @@ class LauncherTest {
         return start("bin/quorated", javaHome, onPath);
     }
 
-    private String start(String launcher, String javaHome, String onPath) throws IOException, InterruptedException {
+    private String start(String launcher, String javaHome, String onPath, String... words)
+            throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         "sh", work.resolve("home").resolve(launcher).toString(), "--name=a b")
                 .redirectErrorStream(true);
+        builder.command().addAll(List.of(words));
         builder.environment().put("JAVA_HOME", work.resolve(javaHome).toString());
         builder.environment()
                 .merge("PATH", work.resolve(onPath).resolve("bin").toString(), (path, first) -> first + ":" + path);
@@ -105,5 +108,17 @@ class LauncherTest {
                         "<-Dquorate.program=etcdutl>",
                         "<" + work.resolve("home/lib/c.jar") + ">")
                 .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8 POSIX");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"watch a, false", "lease keep-alive 1, false", "lock watch, true", "--user watch elect a b, true"})
+    void handlesSignalsIfTheCommandHoldsSomething(String line, boolean handles)
+            throws IOException, InterruptedException {
+        Files.copy(Path.of("src/main/launch/quoratectl"), work.resolve("home/bin/quoratectl"));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        java("some", "JAVA_VERSION=\"17.0.9\"\n", "echo \"$@\"");
+
+        assertThat(start("bin/quoratectl", "some", "some", line.split(" ")).contains("-Xrs"))
+                .isNotEqualTo(handles);
     }
 }
