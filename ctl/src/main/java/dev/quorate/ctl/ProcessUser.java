@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import java.util.concurrent.CountDownLatch;
@@ -32,16 +33,18 @@ final class ProcessUser implements Console.User {
     /** The JVM ends after its hooks, but with the exit code of the signal. So the hook waits for the command to end. */
     @Override
     public void onEnd(Runnable action) {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            action.run();
-                            try {
-                                new CountDownLatch(1).await(END_SECONDS_MAX, TimeUnit.SECONDS);
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                        },
-                        "signal"));
+        Runnable hook = () -> {
+            action.run();
+            try {
+                new CountDownLatch(1).await(END_SECONDS_MAX, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        };
+        try {
+            Runtime.getRuntime().addShutdownHook(new Thread(hook, "signal"));
+        } catch (IllegalStateException e) { // the signal has arrived already
+            throw EtcdError.CONTEXT_CANCELED.exception();
+        }
     }
 }

@@ -57,6 +57,10 @@ public final class Watcher implements AutoCloseable {
                 if (used == null) {
                     used = client.open("etcdserverpb.Watch/Watch", requireLeader);
                     stream = used;
+                    if (closed) { // before it could see this stream
+                        used.cancel();
+                        throw EtcdError.CONTEXT_CANCELED.exception();
+                    }
                     used.send(encode(request), false);
                 }
                 Bytes message = used.receive(client.deadline());

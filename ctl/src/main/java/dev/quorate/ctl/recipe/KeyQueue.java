@@ -72,16 +72,21 @@ final class KeyQueue {
         if (own.kvs().isEmpty()) {
             throw new ExitException(ExitException.FAILED, EtcdError.MUTEX_SESSION_EXPIRED.text());
         }
+        checkNotCanceled();
         return own.header().revision();
+    }
+
+    private synchronized void checkNotCanceled() {
+        if (canceled) {
+            throw EtcdError.CONTEXT_CANCELED.exception();
+        }
     }
 
     private void awaitDeletion(Bytes other, long revision) {
         Watcher events = new Watcher(
                 client, WatchCreateRequest.of(KeyRange.single(other)).from(revision), false);
         synchronized (this) {
-            if (canceled) {
-                throw EtcdError.CONTEXT_CANCELED.exception();
-            }
+            checkNotCanceled();
             watcher = events;
         }
         while (true) {

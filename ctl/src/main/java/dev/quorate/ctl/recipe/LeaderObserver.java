@@ -2,6 +2,7 @@
 package dev.quorate.ctl.recipe;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -87,6 +88,9 @@ final class LeaderObserver implements AutoCloseable {
     }
 
     private synchronized Watcher open(WatchCreateRequest request) {
+        if (closed) {
+            throw EtcdError.CONTEXT_CANCELED.exception();
+        }
         Watcher opened = new Watcher(client, request, false);
         watcher = opened;
         return opened;
