@@ -7,10 +7,12 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +39,10 @@ class IntervalTreeTest {
                 Bytes key = key(random);
                 List<KeyRange> found = new ArrayList<>();
                 tree.find(key, group -> found.add(group.range));
-                assertThat(found)
+                assertThat(new HashSet<>(found))
                         .as("seed %s step %s", seed, step)
-                        .containsExactlyInAnyOrderElementsOf(
-                                ranges.stream().filter(r -> r.contains(key)).toList());
+                        .hasSize(found.size())
+                        .isEqualTo(ranges.stream().filter(r -> r.contains(key)).collect(Collectors.toSet()));
                 assertThat(tree.isEmpty()).isEqualTo(ranges.isEmpty());
                 assertThat(tree.depth()).isLessThanOrEqualTo(depthMax(ranges.size()));
             }

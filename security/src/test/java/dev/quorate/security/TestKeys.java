@@ -25,8 +25,11 @@ record TestKeys(Path privateKey, Path publicKey) {
             generator = KeyPairGenerator.getInstance("EC");
             String bits = algorithm.equals("ES512") ? "521" : algorithm.substring(2);
             generator.initialize(new ECGenParameterSpec("secp" + bits + "r1"));
+        } else if (algorithm.equals("EdDSA")) {
+            generator = KeyPairGenerator.getInstance("Ed25519");
         } else {
-            generator = KeyPairGenerator.getInstance(algorithm.equals("EdDSA") ? "Ed25519" : "RSA");
+            generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048); // the default size takes seconds
         }
         KeyPair pair = generator.generateKeyPair();
         return new TestKeys(
