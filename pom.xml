@@ -37,6 +37,7 @@
     <module>proxy</module>
     <module>dist</module>
     <module>bench</module>
+    <module>checks</module>
     <module>bom</module>
   </modules>
 
@@ -73,8 +74,6 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
 
-    <!-- What Error Prone leaves alone in a module; generated code only. -->
-    <errorprone.excluded>none</errorprone.excluded>
     <!-- What doclint asks for. JDK 17 wants the parameters of compact constructors described a second time, so what is missing is asked for
          by the profile of newer JDKs; that there is Javadoc at all, Checkstyle sees everywhere. -->
     <compiler.doclint>all,-missing</compiler.doclint>
@@ -226,17 +225,7 @@
             <arg>${compiler.werror}</arg>
             <arg>-parameters</arg>
             <arg>-XDstringConcat=inline</arg> <!-- the class-data archive cannot hold the code that a JVM generates for indy concatenation -->
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <!-- Off: EnumOrdinal, since the ordinals of the enums of the API are etcd's numbers; FutureReturnValueIgnored, since a chain of
-                 callbacks that delivers an answer ends in a future that nobody wants; StringSplitter, since a comma at the end of a flag
-                 means nothing; StringConcatToTextBlock, since short texts of two lines read well as they are. -->
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${errorprone.excluded} -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
         <executions>
           <execution>
@@ -361,7 +350,6 @@
               <showWarnings>false</showWarnings>
               <proc>none</proc>
               <compilerArgs combine.self="override"><arg>-parameters</arg><arg>-XDstringConcat=inline</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
             <executions>
               <execution>
