@@ -24,7 +24,7 @@ class ClientTlsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1024, 2048})
+    @ValueSource(ints = {1024, 2048, 4096})
     void readsRsaKeys(int bits) throws GeneralSecurityException, IOException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(bits);
