@@ -10,7 +10,7 @@
   <properties>
     <module.name>dev.quorate.wire</module.name>
     <compiler.lint.off>,-deprecation</compiler.lint.off>
-    <!-- The tests of hostile bytes cause a million exceptions, whose stack traces would take most of their time -->
+    <!-- The tests of hostile bytes cause many exceptions, whose stack traces would take most of their time -->
     <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxJavaStackTraceDepth=16</argLine>
     <!-- Generated code -->
     <forbidden.excluded>dev/quorate/wire/*pb/**,dev/quorate/wire/peer/**</forbidden.excluded>

@@ -31,7 +31,7 @@ final class MergeJars {
 
     private final JarOutputStream out;
     private final Map<String, ByteArrayOutputStream> concatenated = new TreeMap<>();
-    private final Set<String> poms = new HashSet<>(); // the jars of a library for different processors have the same
+    private final Set<String> poms = new HashSet<>(); // Netty's native jars contain the same POM
 
     private MergeJars(JarOutputStream out) {
         this.out = out;

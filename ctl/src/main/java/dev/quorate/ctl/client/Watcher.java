@@ -57,7 +57,7 @@ public final class Watcher implements AutoCloseable {
                 if (used == null) {
                     used = client.open("etcdserverpb.Watch/Watch", requireLeader);
                     stream = used;
-                    if (closed) { // before it could see this stream
+                    if (closed) { // close() may have run before the stream was set
                         used.cancel();
                         throw EtcdError.CONTEXT_CANCELED.exception();
                     }
