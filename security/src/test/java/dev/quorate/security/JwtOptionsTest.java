@@ -72,7 +72,7 @@ class JwtOptionsTest {
 
     @Test
     void refusesKeysThatDoNotFit() throws Exception {
-        TestKeys other = TestKeys.create(folder, "RS256");
+        TestKeys other = TestKeys.of(folder, TestKeys.newRsaPair());
         TestKeys curve = TestKeys.create(folder, "ES256");
         assertRefused(
                 Map.of(

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -77,9 +76,7 @@ class PemTlsTest {
 
     @Test
     void readsKeysInAllEncodings() throws Exception {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        var key = generator.generateKeyPair().getPrivate();
+        var key = TestKeys.RSA.getPrivate();
         Path old = folder.resolve("pkcs1.pem");
         try (JcaPEMWriter writer = new JcaPEMWriter(Files.newBufferedWriter(old))) {
             writer.writeObject(key);

@@ -12,28 +12,43 @@ import java.security.spec.ECGenParameterSpec;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
-/** A new pair of keys in two PEM files. */
+/** A pair of keys in two PEM files. */
 record TestKeys(Path privateKey, Path publicKey) {
+    /** Shared by the tests, because it takes seconds to generate. */
+    static final KeyPair RSA = newRsaPair();
+
     /**
-     * Creates a pair.
+     * Writes a pair to new files.
      *
      * @param algorithm name of a signature algorithm of JSON Web Tokens, other than HMAC
      */
     static TestKeys create(Path folder, String algorithm) throws IOException, GeneralSecurityException {
-        KeyPairGenerator generator;
         if (algorithm.startsWith("ES")) {
-            generator = KeyPairGenerator.getInstance("EC");
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             String bits = algorithm.equals("ES512") ? "521" : algorithm.substring(2);
             generator.initialize(new ECGenParameterSpec("secp" + bits + "r1"));
-        } else if (algorithm.equals("EdDSA")) {
-            generator = KeyPairGenerator.getInstance("Ed25519");
-        } else {
-            generator = KeyPairGenerator.getInstance("RSA");
-            generator.initialize(2048); // the default size takes seconds
+            return of(folder, generator.generateKeyPair());
         }
-        KeyPair pair = generator.generateKeyPair();
+        return of(
+                folder,
+                algorithm.equals("EdDSA")
+                        ? KeyPairGenerator.getInstance("Ed25519").generateKeyPair()
+                        : RSA);
+    }
+
+    static TestKeys of(Path folder, KeyPair pair) throws IOException {
         return new TestKeys(
                 write(folder, new JcaPKCS8Generator(pair.getPrivate(), null)), write(folder, pair.getPublic()));
+    }
+
+    static KeyPair newRsaPair() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+            generator.initialize(2048);
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static Path write(Path folder, Object content) throws IOException {

@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Random;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,12 +29,26 @@ class ClientTlsTest {
                 + "-----\n";
     }
 
+    /** Returns a key with numbers of the usual lengths. They are no primes, which would take up to a minute to find. */
+    private static PrivateKey rsaKey(int bits) throws GeneralSecurityException {
+        Random random = new Random(bits);
+        IntFunction<BigInteger> number = length -> new BigInteger(length, random).setBit(length - 1);
+        return KeyFactory.getInstance("RSA")
+                .generatePrivate(new RSAPrivateCrtKeySpec(
+                        number.apply(bits),
+                        RSAKeyGenParameterSpec.F4,
+                        number.apply(bits),
+                        number.apply(bits / 2),
+                        number.apply(bits / 2),
+                        number.apply(bits / 2),
+                        number.apply(bits / 2),
+                        number.apply(bits / 2)));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1024, 2048, 4096})
     void readsRsaKeys(int bits) throws GeneralSecurityException, IOException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(bits);
-        PrivateKey key = generator.generateKeyPair().getPrivate();
+        PrivateKey key = rsaKey(bits);
         byte[] pkcs8 = key.getEncoded();
         assertThat(ClientTls.key(pem("PRIVATE KEY", pkcs8))).isEqualTo(key);
         byte[] pkcs1 = Arrays.copyOfRange(pkcs8, 26, pkcs8.length); // behind version, algorithm and two headers
