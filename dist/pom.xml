@@ -10,6 +10,8 @@
   <properties>
     <module.name>dev.quorate.dist</module.name>
     <failsafe.forks>2</failsafe.forks>
+    <!-- Most servers of the tests run for seconds, and would spend half of their CPU time in the optimizing compiler. -->
+    <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
     <failsafe.timeout>1800</failsafe.timeout> <!-- seconds until black-box tests that hang have failed; 0 for no end -->
     <!-- Main is where the standard streams come in; the kill test kills at random moments of real time -->
     <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/crash/*KillIT*.class</forbidden.excluded>
@@ -98,6 +100,7 @@
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${failsafe.timeout}</forkedProcessTimeoutInSeconds>
           <forkCount>${failsafe.forks}</forkCount>
+          <environmentVariables><QUORATE_JAVA_OPTS>${failsafe.java.options}</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
@@ -123,10 +126,10 @@
 
   <profiles>
     <profile>
-      <!-- Comparisons with real etcd depend on time, so they run one after the other. -->
+      <!-- Comparisons with real etcd depend on time, so they run one after the other, and with the options of the launchers. -->
       <id>comparisons</id>
       <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>
-      <properties><failsafe.forks>1</failsafe.forks></properties>
+      <properties><failsafe.forks>1</failsafe.forks><failsafe.java.options></failsafe.java.options></properties>
     </profile>
     <profile>
       <!-- The goal that assembles the distribution resolves all dependencies, but the quick build makes no test jars. -->

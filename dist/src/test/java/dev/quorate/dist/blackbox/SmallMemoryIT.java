@@ -73,6 +73,7 @@ class SmallMemoryIT {
                 "--listen-client-urls=" + url,
                 "--advertise-client-urls=" + url,
                 "--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
+        command.environment().remove("QUORATE_JAVA_OPTS"); // the memory of the optimizing compiler counts, too
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
             try (Client client = Client.builder().endpoints(url).build()) {
                 put(client.getKVClient());
