@@ -122,7 +122,8 @@ final class Applier implements StateMachine {
             }
             engine.write(batch, last.index());
             writer.publish();
-            if (members.takeDowngrade()) {
+            boolean downgraded = members.updateClusterVersion();
+            if (downgraded) {
                 snapshotRequested.set(true); // an older server reads the log from the last snapshot on
             }
             changes = writer.takeChanges();

@@ -68,7 +68,6 @@ public final class Member {
     private final Peers peers;
     private final PeerCallHandlers peerCallHandlers;
     private final MembershipApplier members;
-    private final MembershipMetrics membershipMetrics;
     private final Applier applier;
     private final AtomicBoolean removed = new AtomicBoolean();
     private final CompletableFuture<Void> publishedBySnapshot = new CompletableFuture<>();
@@ -109,9 +108,13 @@ public final class Member {
                 environment.faults());
         peerCallHandlers = new PeerCallHandlers(state.membership(), peers.calls());
         members = new MembershipApplier(
-                state.membership(), headers, peers.transport(), settings.learnersMax(), this::stopLater);
+                state.membership(),
+                headers,
+                peers.transport(),
+                environment.metrics(),
+                settings.learnersMax(),
+                this::stopLater);
         members.disconnectRemovedMembers();
-        membershipMetrics = new MembershipMetrics(state.membership(), environment.metrics(), settings.memberId());
         applier = new Applier(
                 state.engine(),
                 state.store().writer(),
@@ -145,7 +148,7 @@ public final class Member {
         state.support().quota().discardSample();
         watches.restored();
         state.support().compactor().schedule();
-        members.updatePeers();
+        members.onInstalled();
         leaders.extendLeases();
         if (isPublished()) {
             publishedBySnapshot.complete(null);
@@ -339,7 +342,6 @@ public final class Member {
         }
         every(settings.heartbeatMillis(), TimeUnit.MILLISECONDS, set.pauseDetector::beat);
         every(settings.electionMillis(), TimeUnit.MILLISECONDS, leaders::tick);
-        every(1, TimeUnit.SECONDS, membershipMetrics::registerNew);
         every(StalledWorkers.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, stalledWorkers::tick);
         every(
                 Math.max(1, settings.watchProgressNanos() / 10),
@@ -416,8 +418,7 @@ public final class Member {
                             set.replication.consensus()::status); // promotes the lessor before the first client request
                     boolean alone = state.membership().members().size() == 1;
                     return alone ? setInitialClusterVersion(set) : CompletableFuture.completedFuture(null);
-                })
-                .thenRun(membershipMetrics::registerNew);
+                });
     }
 
     private CompletableFuture<Void> setInitialClusterVersion(ServiceSet set) {

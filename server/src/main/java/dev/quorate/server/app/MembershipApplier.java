@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Applies configuration changes, and updates the peers of the transport. Confined to the apply thread.
+ * Applies configuration changes, and updates the peers of the transport and the gauges. Confined to the apply thread.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code applyConfChange}.
  */
@@ -29,6 +30,7 @@ final class MembershipApplier {
     private final Membership membership;
     private final Headers headers;
     private final PeerTransport peers;
+    private final MembershipMetrics gauges;
     private final int learnersMax;
     private final Runnable onRemoved;
     private String clusterVersion;
@@ -38,13 +40,20 @@ final class MembershipApplier {
      * @param onRemoved called when this member has applied its own removal
      */
     MembershipApplier(
-            Membership membership, Headers headers, PeerTransport peers, int learnersMax, Runnable onRemoved) {
+            Membership membership,
+            Headers headers,
+            PeerTransport peers,
+            Metrics metrics,
+            int learnersMax,
+            Runnable onRemoved) {
         this.membership = membership;
         this.headers = headers;
         this.peers = peers;
         this.learnersMax = learnersMax;
         this.onRemoved = onRemoved;
         this.clusterVersion = membership.clusterVersion();
+        this.gauges = new MembershipMetrics(membership, metrics, headers.memberId());
+        gauges.registerNew();
     }
 
     /**
@@ -62,8 +71,9 @@ final class MembershipApplier {
         membership.removed().forEach(peers::removePeer);
     }
 
-    /** Sets the peers of the transport to the current members, and removes all removed ones. */
-    void updatePeers() {
+    /** Updates peers and gauges after a snapshot has replaced the members. */
+    void onInstalled() {
+        gauges.registerNew();
         for (Member member : membership.members()) {
             if (member.id() != headers.memberId()) {
                 peers.addPeer(member.id(), member.peerUrls());
@@ -72,8 +82,8 @@ final class MembershipApplier {
         membership.removed().forEach(peers::removePeer);
     }
 
-    /** Returns whether the cluster version was lowered since the last call. */
-    boolean takeDowngrade() {
+    /** Updates the gauge of the cluster version, and returns whether the version was lowered since the last call. */
+    boolean updateClusterVersion() {
         String next = membership.clusterVersion();
         if (next.equals(clusterVersion)) {
             return false;
@@ -81,6 +91,7 @@ final class MembershipApplier {
         ServerVersion before = ServerVersion.parse(clusterVersion);
         ServerVersion after = ServerVersion.parse(next);
         clusterVersion = next;
+        gauges.registerNew();
         return before != null && after != null && after.compareTo(before) < 0;
     }
 
@@ -99,6 +110,7 @@ final class MembershipApplier {
         membership.apply(change, batch);
         log(change, before);
         updatePeer(change);
+        gauges.registerNew();
         return new Outcome(entry.index(), membership.members(), null);
     }
 

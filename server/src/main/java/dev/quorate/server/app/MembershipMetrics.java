@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Gauges with one label set per known member and per cluster version. Label sets are registered when they first occur
- * and are never removed: the gauge of a removed member or of an old version reports 0. Confined to the timer thread.
+ * and are never removed: the gauge of a removed member or of an old version reports 0. Confined to the apply thread.
  */
 final class MembershipMetrics {
     private final Membership membership;

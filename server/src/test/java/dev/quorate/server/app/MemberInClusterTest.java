@@ -13,6 +13,7 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.raft.spi.PeerCallNames;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -168,12 +169,22 @@ class MemberInClusterTest {
     }
 
     @Test
+    void registersGaugesWhenTheirEntriesAreApplied() {
+        test.connect(2, 3, 4).log.lead(1);
+        awaitVersion("3.0.0");
+        get(put());
+        assertThat(test.metrics.value("etcd_cluster_version 3.0")).isEqualTo(1);
+
+        long added = get(test.services().cluster().memberAdd(List.of("http://m5:2380"), false))
+                .member()
+                .id();
+        assertThat(test.metrics.value("etcd_network_known_peers 1 " + Long.toHexString(added)))
+                .isEqualTo(1);
+    }
+
+    @Test
     void registersGaugesOfMembers() {
-        get(CompletableFuture.runAsync(() -> {
-            while (test.metrics.value("etcd_network_known_peers 1 4") < 0) {
-                Thread.onSpinWait();
-            }
-        }));
+        assertThat(test.metrics.value("etcd_network_known_peers 1 4")).isEqualTo(1);
         assertThat(test.metrics.value("etcd_network_known_peers 1 2")).isEqualTo(1);
         assertThat(test.metrics.value("etcd_server_has_leader")).isZero();
         test.log.lead(1);
