@@ -175,6 +175,36 @@ class SnapshotIT {
         }
     }
 
+    /** The restored member has a new id, but its store keeps the Raft configuration of the previous cluster. */
+    @Test
+    void continuesAMemberThatEtcdRanAfterARestore() throws IOException, InterruptedException {
+        Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
+        Path file = work.resolve("saved");
+        try (ServerProcess real = ServerProcess.start(etcd, home("real"), List.of())) {
+            ctl(real, "put", "saved", "1");
+            ctl(real, "snapshot", "save", file.toString());
+        }
+        Path restored = home("restored");
+        run(
+                "etcdutl",
+                "snapshot",
+                "restore",
+                file.toString(),
+                "--initial-cluster-token=next",
+                "--data-dir=" + restored.resolve("data"));
+        String keys;
+        try (ServerProcess real = ServerProcess.start(etcd, restored, List.of())) {
+            ctl(real, "put", "restored", "2");
+            keys = keys(real);
+        }
+
+        try (ServerProcess quorate =
+                ServerProcess.start(TestPrograms.quorate(), restored, List.of("--storage=bbolt"))) {
+            assertThat(keys(quorate)).isEqualTo(keys);
+            ctl(quorate, "put", "more", "3");
+        }
+    }
+
     /** Restoring a snapshot with {@code etcdutl} and with Quorate gives the same data. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1000})

@@ -88,7 +88,7 @@ final class Applier implements StateMachine {
             SnapshotTransfer transfer,
             Stopwatch commits) {
         this.engine = engine;
-        this.confState = SnapshotTransfer.confState(engine.get(Buckets.META, Buckets.CONF_STATE));
+        this.confState = SnapshotTransfer.confState(engine);
         this.writer = writer;
         this.commands = commands;
         this.members = members;

@@ -6,18 +6,21 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
-import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,19 +91,22 @@ final class SnapshotTransfer {
         return new SnapshotMark(
                 number(rows.get(Buckets.META, Buckets.CONSISTENT_INDEX)),
                 number(rows.get(Buckets.META, Buckets.TERM)),
-                confState(rows.get(Buckets.META, Buckets.CONF_STATE)));
+                confState(rows));
     }
 
     private static long number(@Nullable Bytes stored) {
         return stored == null ? 0 : Buckets.longValue(stored);
     }
 
-    static ConfState confState(@Nullable Bytes stored) {
-        if (stored == null) {
-            return ConfState.EMPTY;
-        }
-        ConfStateRecord row = ConfStateRecord.decode(stored);
-        return new ConfState(row.voters(), row.learners(), row.votersOutgoing(), row.learnersNext(), row.autoLeave());
+    /**
+     * Derives the Raft configuration from the members, as etcd does. The row {@code confState} is not reliable: after
+     * {@code etcdutl snapshot restore} it still lists the members of the previous cluster.
+     */
+    static ConfState confState(StorageReader rows) {
+        List<Long> voters = new ArrayList<>();
+        List<Long> learners = new ArrayList<>();
+        Membership.restore(rows).members().forEach(member -> (member.learner() ? learners : voters).add(member.id()));
+        return ConfState.of(voters, learners);
     }
 
     void receive(Snapshot snapshot, InputStream content) throws IOException {

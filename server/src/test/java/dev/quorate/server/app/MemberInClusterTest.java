@@ -12,6 +12,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.PeerCallNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,11 @@ class MemberInClusterTest {
         while (!test.membership().clusterVersion().equals(version)) {
             Thread.onSpinWait();
         }
+    }
+
+    @Test
+    void derivesTheRaftConfigurationFromTheMembers() {
+        assertThat(test.member.stateMachine().confState()).isEqualTo(ConfState.of(List.of(1L, 2L, 3L), List.of(4L)));
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.schema.Buckets;
+import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.transfer.ReceivedSnapshots;
@@ -99,6 +100,11 @@ final class TestMember implements AutoCloseable {
         for (dev.quorate.api.model.Member one : members) {
             membership.apply(new MembershipChange.Add(one), batch);
         }
+        // Like a store that etcdutl has restored, this one has the Raft configuration of an earlier cluster.
+        batch.put(
+                Buckets.META,
+                Buckets.CONF_STATE,
+                ConfStateRecord.of(List.of(ID), List.of()).encode());
         engine.write(batch, 0);
         member = Member.restore(
                 engine,
