@@ -24,10 +24,14 @@ final class BatchEncoder implements WriteBatch.Visitor {
     private int size;
     private int count;
 
-    byte[] encode(WriteBatch batch, byte[] markKey, long mark) {
+    /** Starts a batch with the given changes. */
+    void begin(WriteBatch batch) {
         size = HEAD;
         count = 0;
         batch.forEach(this);
+    }
+
+    void putMark(byte[] markKey, long mark) {
         ensure(OVERHEAD + markKey.length + Long.BYTES);
         buffer[size++] = 1;
         varint(markKey.length);
@@ -38,6 +42,9 @@ final class BatchEncoder implements WriteBatch.Visitor {
             buffer[size++] = (byte) (mark >>> shift);
         }
         count++;
+    }
+
+    byte[] finish() {
         Arrays.fill(buffer, 0, 8, (byte) 0);
         for (int i = 0; i < 4; i++) {
             buffer[8 + i] = (byte) (count >>> (8 * i));

@@ -91,7 +91,13 @@ final class RocksEngine implements StorageEngine {
         gate.check();
         checkedDeletes = 0;
         check(batch);
-        byte[] encoded = encoder.encode(batch, MARK_KEY, nextMark);
+        encoder.begin(batch);
+        // A restore writes ascending keys with one mark. Without the mark its tables do not overlap, and RocksDB need
+        // not merge them.
+        if (nextMark != mark) {
+            encoder.putMark(MARK_KEY, nextMark);
+        }
+        byte[] encoded = encoder.finish();
         gate.enter();
         try (org.rocksdb.WriteBatch rows = new org.rocksdb.WriteBatch(encoded)) {
             db.write(unlogged, rows);
@@ -310,8 +316,8 @@ final class RocksEngine implements StorageEngine {
     }
 
     /**
-     * RocksDB's own estimate of live data cannot be used: every table contains the mark and thus overlaps all others.
-     * The space of deleted rows is known only after their compaction, so it is estimated from their number.
+     * RocksDB's own estimate of live data cannot be used: most tables contain the mark and thus overlap all others. The
+     * space of deleted rows is known only after their compaction, so it is estimated from their number.
      */
     @Override
     public long sizeInUse() {
