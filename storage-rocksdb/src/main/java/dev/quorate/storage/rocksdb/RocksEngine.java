@@ -21,6 +21,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -237,11 +238,19 @@ final class RocksEngine implements StorageEngine {
         byte[] end = to == null ? after(bucket) : prefixed(bucket, to);
         gate.enter();
         try {
-            RocksCursor cursor = new RocksCursor(this, db.newIterator(how), first, end, reverse);
+            RocksCursor cursor =
+                    new RocksCursor(this, iterator(how, from.isEmpty() && to == null), first, end, reverse);
             inUse.add(cursor);
             return cursor;
         } finally {
             gate.leave();
+        }
+    }
+
+    /** Scans of a whole bucket (index, hashes, snapshots) would replace the blocks that clients read in the cache. */
+    private RocksIterator iterator(ReadOptions how, boolean wholeBucket) {
+        try (ReadOptions own = new ReadOptions(how)) { // the iterator keeps a copy
+            return db.newIterator(own.setFillCache(!wholeBucket));
         }
     }
 
