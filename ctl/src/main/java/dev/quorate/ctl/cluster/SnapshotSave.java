@@ -41,6 +41,9 @@ import org.apiguardian.api.API;
 public final class SnapshotSave {
     private static final int HASH_LENGTH = 32;
 
+    /** One sync of a large file would delay the log writes of a member on the same disk for seconds. */
+    private static final long UNSYNCED_BYTES_MAX = 8 << 20;
+
     private SnapshotSave() {}
 
     /**
@@ -108,6 +111,7 @@ public final class SnapshotSave {
         MessageDigest digest = sha256();
         byte[] tail = new byte[0];
         long size = 0;
+        long synced = 0;
         try (FileChannel target = FileChannel.open(
                 part,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
@@ -122,6 +126,10 @@ public final class SnapshotSave {
                 ByteBuffer bytes = ByteBuffer.wrap(chunk.blob().toArray());
                 while (bytes.hasRemaining()) {
                     target.write(bytes);
+                }
+                if (size - synced >= UNSYNCED_BYTES_MAX) {
+                    target.force(false);
+                    synced = size;
                 }
                 tail = hash(digest, tail, chunk.blob());
             }

@@ -45,6 +45,9 @@ final class BackupFolder {
     /** Space that a backup leaves free: the member may store its data on the same file system. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
+    /** One sync of a large file would delay the log writes of a member on the same disk for seconds. */
+    private static final long UNSYNCED_BYTES_MAX = 8 << 20;
+
     private final Path folder;
     private final SnapshotFormat format;
     private final String partSuffix;
@@ -146,6 +149,7 @@ final class BackupFolder {
 
     private void write(SnapshotStream snapshot, FileChannel file, BooleanSupplier isCancelled) throws IOException {
         boolean first = true;
+        long unsynced = 0;
         for (SnapshotResponse chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
             if (isCancelled.getAsBoolean()) {
                 throw new IOException("the member is no longer the leader, or stops");
@@ -157,7 +161,11 @@ final class BackupFolder {
             Bytes blob = chunk.blob();
             ByteBuffer rest = ByteBuffer.wrap(blob.sharedArray(), blob.sharedOffset(), blob.length());
             while (rest.hasRemaining()) {
-                file.write(rest);
+                unsynced += file.write(rest);
+            }
+            if (unsynced >= UNSYNCED_BYTES_MAX) {
+                file.force(false);
+                unsynced = 0;
             }
         }
         file.force(true);
