@@ -65,8 +65,10 @@ class CancelledResponsesIT {
     @Test
     void areNotLogged() throws Exception {
         ByteString key = ByteString.copyFromUtf8("large");
-        try (ServerProcess server =
-                ServerProcess.start(TestPrograms.quorate(), work, List.of("--warning-apply-duration=1h"))) {
+        try (ServerProcess server = ServerProcess.start(
+                TestPrograms.quorate(),
+                work,
+                List.of("--warning-apply-duration=1h", "--warning-unary-request-duration=1h"))) {
             ManagedChannel channel = ManagedChannelBuilder.forTarget(server.endpoint())
                     .usePlaintext()
                     .maxInboundMessageSize(Integer.MAX_VALUE)
