@@ -10,7 +10,7 @@
   <properties>
     <module.name>dev.quorate.dist</module.name>
     <failsafe.forks>2</failsafe.forks>
-    <!-- Most servers of the tests run for seconds, and would spend half of their CPU time in the optimizing compiler. -->
+    <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
     <failsafe.timeout>1800</failsafe.timeout> <!-- seconds until black-box tests that hang have failed; 0 for no end -->
     <!-- Main is where the standard streams come in; the kill test kills at random moments of real time -->

@@ -41,7 +41,7 @@ import org.apiguardian.api.API;
 public final class SnapshotSave {
     private static final int HASH_LENGTH = 32;
 
-    /** One sync of a large file would delay the log writes of a member on the same disk for seconds. */
+    /** One sync of a large file would delay the log writes of a member on the same disk. */
     private static final long UNSYNCED_BYTES_MAX = 8 << 20;
 
     private SnapshotSave() {}

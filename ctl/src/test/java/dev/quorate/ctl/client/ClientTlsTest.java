@@ -29,7 +29,7 @@ class ClientTlsTest {
                 + "-----\n";
     }
 
-    /** Returns a key with numbers of the usual lengths. They are no primes, which would take up to a minute to find. */
+    /** Returns a key with numbers of the usual lengths. They are not prime: finding primes can take a minute. */
     private static PrivateKey rsaKey(int bits) throws GeneralSecurityException {
         Random random = new Random(bits);
         IntFunction<BigInteger> number = length -> new BigInteger(length, random).setBit(length - 1);

@@ -45,7 +45,7 @@ final class BackupFolder {
     /** Space that a backup leaves free: the member may store its data on the same file system. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
-    /** One sync of a large file would delay the log writes of a member on the same disk for seconds. */
+    /** One sync of a large file would delay the log writes of a member on the same disk. */
     private static final long UNSYNCED_BYTES_MAX = 8 << 20;
 
     private final Path folder;
