@@ -77,6 +77,11 @@ public abstract class PeerTransportContract {
         return null;
     }
 
+    /** Returns whether all streams to a connected member are open. Before that, messages can overtake each other. */
+    protected boolean hasAllStreams(PeerTransport transport, long memberId) {
+        return true;
+    }
+
     /** Makes a member stop processing messages, until the test ends. */
     protected void stall(Member member) {
         member.recorder().stall();
@@ -144,7 +149,10 @@ public abstract class PeerTransportContract {
         for (Member one : members) {
             for (Member other : members) {
                 if (one.id() != other.id()) {
-                    await("connection", () -> one.transport().connectedNanos(other.id()) >= 0);
+                    await(
+                            "connection",
+                            () -> one.transport().connectedNanos(other.id()) >= 0
+                                    && hasAllStreams(one.transport(), other.id()));
                 }
             }
         }

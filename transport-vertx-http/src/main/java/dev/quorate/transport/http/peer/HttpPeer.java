@@ -105,6 +105,11 @@ final class HttpPeer extends RemotePeer {
         return messageWriter != null;
     }
 
+    /** Returns whether the peer has dialled both streams, so that each kind of message has its final path. */
+    boolean hasBothWriters() {
+        return messageWriter != null && appendWriter != null;
+    }
+
     @Override
     protected long writeQueued() {
         StreamWriter forAppends = appendWriter == null ? messageWriter : appendWriter;
