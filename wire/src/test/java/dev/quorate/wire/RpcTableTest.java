@@ -4,11 +4,20 @@ package dev.quorate.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.message.ResponseMessages;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.wire.etcdserverpb.RpcProto;
 import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
+import dev.quorate.wire.rpc.UnaryRpc;
 import dev.quorate.wire.v3electionpb.V3ElectionProto;
 import dev.quorate.wire.v3lockpb.V3LockProto;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +42,22 @@ class RpcTableTest {
         assertThat(RpcTable.ALL.stream().map(rpc -> rpc.name() + " " + rpc.kind()))
                 .containsExactlyInAnyOrderElementsOf(
                         declared().map(RpcTableTest::signature).toList());
+    }
+
+    @Test
+    void encodesLargeRangesWithoutCopyingTheRecords() {
+        KeyValues kvs = KeyValues.of(List.of(new KeyValue(Bytes.utf8("k"), 1, 2, 3, Bytes.wrap(new byte[100_000]), 4)));
+        RangeResponse response = new RangeResponse(ResponseHeader.ofRevision(9), kvs, true, 7);
+        ProtoWriter whole = new ProtoWriter();
+        ResponseMessages.write(whole, response);
+
+        @SuppressWarnings("unchecked")
+        UnaryRpc<?, RangeResponse> range = (UnaryRpc<?, RangeResponse>) RpcTable.ALL.stream()
+                .filter(rpc -> rpc.name().equals("etcdserverpb.KV/Range"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(range.encoder().apply(response).get(1)).isSameAs(kvs.packed());
+        assertThat(range.encode(response)).isEqualTo(whole.toBytes());
     }
 
     @Test

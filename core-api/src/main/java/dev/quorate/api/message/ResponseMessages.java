@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.message;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoShape;
@@ -27,6 +28,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class ResponseMessages {
+    private static final int COPIED_BYTES_MAX = 4 << 10;
     /** Header of a decoded message that has none. */
     static final ResponseHeader NO_HEADER = new ResponseHeader(0, 0, 0, 0);
 
@@ -91,7 +93,31 @@ public final class ResponseMessages {
     }
 
     private static void writeBody(ProtoWriter writer, RangeResponse response) {
-        writer.rawBytes(response.kvs().packed()).bool(3, response.more()).varint(4, response.count());
+        writeCount(writer.rawBytes(response.kvs().packed()), response);
+    }
+
+    private static void writeCount(ProtoWriter writer, RangeResponse response) {
+        writer.bool(3, response.more()).varint(4, response.count());
+    }
+
+    /**
+     * Encodes a {@code RangeResponse}. The records of a large one are not copied.
+     *
+     * @param response the message
+     * @return consecutive parts of the encoded message
+     */
+    public static List<Bytes> encodeInParts(RangeResponse response) {
+        Bytes records = response.kvs().packed();
+        if (records.length() <= COPIED_BYTES_MAX) {
+            ProtoWriter writer = new ProtoWriter(sizeMax(response));
+            write(writer, response);
+            return List.of(writer.toBytes());
+        }
+        ProtoWriter before = new ProtoWriter();
+        header(before, 1, response.header());
+        ProtoWriter after = new ProtoWriter();
+        writeCount(after, response);
+        return List.of(before.toBytes(), records, after.toBytes());
     }
 
     /**

@@ -149,6 +149,8 @@ final class CallCounters implements ServerInterceptor {
             method.sent();
             if (message instanceof Bytes bytes) {
                 sentBytes.add(bytes.length());
+            } else if (message instanceof ResponseParts parts) {
+                sentBytes.add(parts.available());
             }
             super.sendMessage(message);
         }

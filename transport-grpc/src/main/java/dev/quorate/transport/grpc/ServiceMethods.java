@@ -12,6 +12,7 @@ import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
 import dev.quorate.wire.v3electionpb.V3ElectionProto;
 import dev.quorate.wire.v3lockpb.V3LockProto;
+import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
@@ -64,7 +65,7 @@ final class ServiceMethods {
     private ServerServiceDefinition define(Schema service, List<Rpc> rpcs) {
         io.grpc.ServiceDescriptor.Builder descriptor =
                 io.grpc.ServiceDescriptor.newBuilder(service.name()).setSchemaDescriptor(service);
-        List<ServerMethodDefinition<Bytes, Bytes>> methods =
+        List<? extends ServerMethodDefinition<Bytes, ?>> methods =
                 rpcs.stream().map(rpc -> define(service, rpc)).toList();
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
@@ -72,7 +73,14 @@ final class ServiceMethods {
         return definition.build();
     }
 
-    private ServerMethodDefinition<Bytes, Bytes> define(Schema service, Rpc rpc) {
+    private ServerMethodDefinition<Bytes, ?> define(Schema service, Rpc rpc) {
+        return rpc instanceof UnaryRpc<?, ?> unary
+                ? define(service, rpc, ResponseParts.MARSHALLER, UnaryCall.handler(unary, admission, pool, log))
+                : define(service, rpc, RawMarshaller.INSTANCE, streamHandlerOf(rpc));
+    }
+
+    private <A> ServerMethodDefinition<Bytes, A> define(
+            Schema service, Rpc rpc, Marshaller<A> responses, ServerCallHandler<Bytes, A> handler) {
         String name = Objects.requireNonNull(io.grpc.MethodDescriptor.extractBareMethodName(rpc.name()));
         MethodType type = switch (rpc.kind()) {
             case UNARY -> MethodType.UNARY;
@@ -80,20 +88,18 @@ final class ServiceMethods {
             case BIDI_STREAMING -> MethodType.BIDI_STREAMING;
         };
         return ServerMethodDefinition.create(
-                io.grpc.MethodDescriptor.<Bytes, Bytes>newBuilder()
+                io.grpc.MethodDescriptor.<Bytes, A>newBuilder()
                         .setType(type)
                         .setFullMethodName(rpc.name())
                         .setRequestMarshaller(admission.requests())
-                        .setResponseMarshaller(RawMarshaller.INSTANCE)
+                        .setResponseMarshaller(responses)
                         .setSchemaDescriptor(new MethodSchema(service, name))
                         .build(),
-                handlerOf(rpc));
+                handler);
     }
 
-    private ServerCallHandler<Bytes, Bytes> handlerOf(Rpc rpc) {
-        if (rpc instanceof UnaryRpc<?, ?> unary) {
-            return UnaryCall.handler(unary, admission, pool, log);
-        } else if (rpc instanceof ServerStreamRpc stream) {
+    private ServerCallHandler<Bytes, Bytes> streamHandlerOf(Rpc rpc) {
+        if (rpc instanceof ServerStreamRpc stream) {
             return new ServerStreamCall.Method(stream, admission, pool);
         } else if (rpc.name().equals(RpcTable.WATCH.name())) {
             return new WatchCall.Method(admission, streams);

@@ -42,9 +42,9 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
      */
     private record Method<A>(
             UnaryRpc<?, A> rpc, CallAdmission admission, int bytesOnLoopMax, Executor pool, CallLog log)
-            implements ServerCallHandler<Bytes, Bytes> {
+            implements ServerCallHandler<Bytes, ResponseParts> {
         @Override
-        public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
+        public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, ResponseParts> call, Metadata headers) {
             call.request(2);
             return new UnaryCall<>(this, call, admission.refusal(rpc, headers), admission.servicesFor(call, headers));
         }
@@ -63,7 +63,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     private final Method<A> method;
-    private final ServerCall<Bytes, Bytes> call;
+    private final ServerCall<Bytes, ResponseParts> call;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private final @Nullable Status refusal;
     private final Services services;
@@ -74,7 +74,8 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     private @Nullable A response;
     private @Nullable Throwable failure;
 
-    private UnaryCall(Method<A> method, ServerCall<Bytes, Bytes> call, @Nullable Status refusal, Services services) {
+    private UnaryCall(
+            Method<A> method, ServerCall<Bytes, ResponseParts> call, @Nullable Status refusal, Services services) {
         this.method = method;
         this.call = call;
         this.refusal = refusal;
@@ -82,7 +83,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     /** Returns the handler of the calls of an RPC. */
-    static ServerCallHandler<Bytes, Bytes> handler(
+    static ServerCallHandler<Bytes, ResponseParts> handler(
             UnaryRpc<?, ?> rpc, CallAdmission admission, Executor pool, CallLog log) {
         return new Method<>(
                 rpc, admission, rpc.name().equals(TXN) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE, pool, log);
@@ -146,8 +147,8 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
             }
             return;
         }
-        Bytes encoded = encode();
-        maybeLog(encoded.length());
+        ResponseParts encoded = encode();
+        maybeLog(encoded.available());
         response = null; // gRPC copies the encoded response; a large one should not be in memory three times
         call.sendHeaders(new Metadata());
         call.sendMessage(encoded);
@@ -161,8 +162,8 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     @SuppressWarnings("NullAway") // without a failure there is a response; RPCs with an empty one have null
-    private Bytes encode() {
-        return method.rpc().encode(response);
+    private ResponseParts encode() {
+        return new ResponseParts(method.rpc().encoder().apply(response));
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.quorate.api.model.Leader;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.SnapshotResponse;
+import dev.quorate.api.model.StatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -69,8 +70,7 @@ public final class RpcTable {
                         true,
                         KvMessages::range,
                         RpcTable::range,
-                        ResponseMessages::write,
-                        ResponseMessages::sizeMax),
+                        ResponseMessages::encodeInParts),
                 new ServerStreamRpc(
                         "etcdserverpb.KV/RangeStream",
                         false,
@@ -165,8 +165,7 @@ public final class RpcTable {
                         true,
                         RpcTable::emptyRequest,
                         (services, request) -> services.maintenance().status(),
-                        MaintenanceMessages::write,
-                        response -> RESPONSE_BYTES),
+                        RpcTable.<StatusResponse>inOnePart(MaintenanceMessages::write)),
                 unary(
                         "etcdserverpb.Maintenance/Defragment",
                         RpcTable::emptyRequest,
@@ -342,7 +341,15 @@ public final class RpcTable {
             Function<ProtoReader, Q> decoder,
             BiFunction<Services, Q, CompletableFuture<A>> method,
             BiConsumer<ProtoWriter, A> encoder) {
-        return new UnaryRpc<>(name, false, decoder, method, encoder, response -> RESPONSE_BYTES);
+        return new UnaryRpc<>(name, false, decoder, method, inOnePart(encoder));
+    }
+
+    private static <A> Function<A, List<Bytes>> inOnePart(BiConsumer<ProtoWriter, A> encoder) {
+        return response -> {
+            ProtoWriter writer = new ProtoWriter(RESPONSE_BYTES);
+            encoder.accept(writer, response);
+            return List.of(writer.toBytes());
+        };
     }
 
     /** A learner serves only serializable reads. */

@@ -5,11 +5,10 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Services;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import org.apiguardian.api.API;
 
 /**
@@ -21,8 +20,7 @@ import org.apiguardian.api.API;
  * @param servedByLearners whether a learner serves the RPC
  * @param decoder decodes a request
  * @param method calls the service
- * @param encoder appends the fields of a response
- * @param sizeHint returns the expected size of an encoded response in bytes; a larger response costs a copy
+ * @param encoder encodes a response, as one or more consecutive parts. Parts may share memory with the response
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record UnaryRpc<Q, A>(
@@ -30,8 +28,7 @@ public record UnaryRpc<Q, A>(
         boolean servedByLearners,
         Function<ProtoReader, Q> decoder,
         BiFunction<Services, Q, CompletableFuture<A>> method,
-        BiConsumer<ProtoWriter, A> encoder,
-        ToIntFunction<A> sizeHint)
+        Function<A, List<Bytes>> encoder)
         implements Rpc {
     @Override
     public Kind kind() {
@@ -51,14 +48,19 @@ public record UnaryRpc<Q, A>(
     }
 
     /**
-     * Encodes a response.
+     * Encodes a response in one array.
      *
      * @param response the response
      * @return the encoded message
      */
     public Bytes encode(A response) {
-        ProtoWriter writer = new ProtoWriter(sizeHint.applyAsInt(response));
-        encoder.accept(writer, response);
+        List<Bytes> parts = encoder.apply(response);
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        ProtoWriter writer =
+                new ProtoWriter(parts.stream().mapToInt(Bytes::length).reduce(0, Math::addExact));
+        parts.forEach(writer::rawBytes);
         return writer.toBytes();
     }
 }
