@@ -15,6 +15,7 @@ final class IndexLoader {
     private final VersionIndex index;
     private final Map<Bytes, Long> leases = new LinkedHashMap<>();
     private long revision = 1;
+    private int recordBytesMax;
 
     private Bytes key = Bytes.EMPTY;
     private long create;
@@ -35,6 +36,11 @@ final class IndexLoader {
         return revision;
     }
 
+    /** Returns the size of the largest record. */
+    int recordBytesMax() {
+        return recordBytesMax;
+    }
+
     void attach(LeaseAttachments target) {
         leases.forEach((attached, id) -> target.attach(id, attached));
     }
@@ -43,6 +49,7 @@ final class IndexLoader {
         long main = RevisionKeys.main(revisionKey);
         long sub = RevisionKeys.sub(revisionKey);
         revision = main;
+        recordBytesMax = Math.max(recordBytesMax, record.length());
         decode(record);
         if (RevisionKeys.isTombstone(revisionKey)) {
             index.tombstone(key, main, sub);

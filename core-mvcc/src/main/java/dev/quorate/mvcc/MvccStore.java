@@ -37,6 +37,7 @@ public final class MvccStore {
     private final StoreHasher hashes;
     private final MvccWriter writer;
     private volatile PublishedView published;
+    private volatile int recordBytesMax; // written by the apply thread
 
     /**
      * Completed unless a snapshot is being installed. Replaced before the first row changes, and completed after the
@@ -67,6 +68,7 @@ public final class MvccStore {
         IndexLoader loader = new IndexLoader(index);
         long last = loader.run(engine);
         loader.attach(leases);
+        recordBytesMax = loader.recordBytesMax();
         Compactions compactions = new Compactions(engine, index, this::publishedView, hashCache);
         // If the newest records were compacted, the revision follows from the compactions.
         long compact = Math.max(compactions.finishedRevision(), compactions.scheduledRevision());
@@ -233,6 +235,16 @@ public final class MvccStore {
     }
 
     /**
+     * Returns an upper bound of the size of a stored key with its value. A compaction does not lower it until the store
+     * is opened again.
+     *
+     * @return size in bytes; 0 if the store is empty
+     */
+    public int recordBytesMax() {
+        return recordBytesMax;
+    }
+
+    /**
      * Reads a range in pages.
      *
      * @param request the request, checked by {@code TxnChecks.checkStream}
@@ -357,6 +369,12 @@ public final class MvccStore {
 
     PublishedView publishedView() {
         return published;
+    }
+
+    void recordAdded(int bytes) {
+        if (bytes > recordBytesMax) {
+            recordBytesMax = bytes;
+        }
     }
 
     void publish(PublishedView next) {

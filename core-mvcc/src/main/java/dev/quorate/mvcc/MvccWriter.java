@@ -148,6 +148,7 @@ public final class MvccWriter {
                         record.sharedOffset(),
                         record.length());
         records.add(main, sub, record);
+        store.recordAdded(record.length());
         index.put(key, main, sub, create, version);
         moveLease(key, exists ? leases.leaseOf(key) : 0, lease);
         addChange(new Change(EventType.PUT, create == main, main, sub, key, record));

@@ -150,6 +150,15 @@ class MvccStoreTest {
     }
 
     @Test
+    void knowsTheSizeOfItsLargestRecordAlsoAfterRestart() {
+        fixture.put("a", "v".repeat(5_000));
+        fixture.put("a", "v");
+        assertThat(fixture.store.recordBytesMax()).isBetween(5_001, 5_050);
+        fixture.reopen();
+        assertThat(fixture.store.recordBytesMax()).isBetween(5_001, 5_050);
+    }
+
+    @Test
     void continuesUnfinishedCompactionAfterRestart() {
         for (int i = 0; i < 20; i++) {
             fixture.put("a", "v" + i);

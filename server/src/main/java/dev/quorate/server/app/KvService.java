@@ -36,6 +36,9 @@ final class KvService implements Kv {
     /** Ranges with more keys than this run on the read pool. */
     private static final long SHORT_RANGE_KEYS = 100;
 
+    /** Ranges of several keys run on the read pool if they may be larger than this. */
+    private static final long SHORT_RANGE_BYTES = 512 << 10;
+
     private final MvccStore store;
     private final TxnChecks checks;
     private final Access access;
@@ -130,8 +133,9 @@ final class KvService implements Kv {
         if (request.range().isSingle() || request.countOnly()) {
             return true;
         }
-        boolean limited = request.limit() > 0 && request.limit() <= SHORT_RANGE_KEYS;
-        return (limited && !scansWholeRange(request)) || store.count(request.range()) <= SHORT_RANGE_KEYS;
+        long keysMax = Math.min(SHORT_RANGE_KEYS, Math.max(1, SHORT_RANGE_BYTES / Math.max(1, store.recordBytesMax())));
+        boolean limited = request.limit() > 0 && request.limit() <= keysMax;
+        return (limited && !scansWholeRange(request)) || store.count(request.range()) <= keysMax;
     }
 
     private static boolean scansWholeRange(RangeRequest request) {

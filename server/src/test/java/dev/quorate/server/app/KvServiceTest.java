@@ -55,6 +55,27 @@ class KvServiceTest {
                 .isOne();
     }
 
+    @Test
+    void runsRangesOfFewLargeValuesOnThePool() {
+        KeyRange all = new KeyRange(KEY, KeyRange.FROM_KEY);
+        putThreeKeys(1_000);
+        assertThat(pooledTasksOf(List.of(), RangeRequest.builder(all).build())).isZero();
+
+        putThreeKeys(1_000_000);
+        assertThat(pooledTasksOf(List.of(), RangeRequest.builder(all).build())).isOne();
+        assertThat(pooledTasksOf(List.of(), RangeRequest.builder(all).limit(2).build()))
+                .isOne();
+        assertThat(pooledTasksOf(List.of(), RangeRequest.builder(all).limit(1).build()))
+                .isZero();
+        assertThat(pooledTasksOf(List.of(), RangeRequest.of(KEY))).isZero();
+    }
+
+    private void putThreeKeys(int valueBytes) {
+        for (String key : List.of("a", "b", "c")) {
+            get(test.services().kv().put(PutRequest.of(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]))));
+        }
+    }
+
     /**
      * A slow disk would otherwise block the timer thread, which completes the compaction, and with it leases and
      * alarms.
