@@ -6,38 +6,38 @@ import org.apiguardian.api.API;
 /** Status codes of gRPC. {@link #ordinal()} is the number on the wire. */
 @API(status = API.Status.EXPERIMENTAL)
 public enum StatusCode {
-    /** Code 0. */
+    /** The call has succeeded. */
     OK,
-    /** Code 1. */
+    /** The caller has cancelled the call. */
     CANCELED,
-    /** Code 2. */
+    /** The error has no other code. */
     UNKNOWN,
-    /** Code 3. */
+    /** The request is invalid, whatever the state of the server. */
     INVALID_ARGUMENT,
-    /** Code 4. */
+    /** The deadline passed before the call finished. A write may have taken effect. */
     DEADLINE_EXCEEDED,
-    /** Code 5. */
+    /** The requested entity does not exist. */
     NOT_FOUND,
-    /** Code 6. */
+    /** The entity to create exists. */
     ALREADY_EXISTS,
-    /** Code 7. */
+    /** The caller lacks a permission. */
     PERMISSION_DENIED,
-    /** Code 8. */
+    /** A quota or a limit is exceeded. */
     RESOURCE_EXHAUSTED,
-    /** Code 9. */
+    /** The request is not allowed in the current state. */
     FAILED_PRECONDITION,
-    /** Code 10. */
+    /** The call was aborted because of a conflict. */
     ABORTED,
-    /** Code 11. */
+    /** A value, such as a revision, is outside the valid range. */
     OUT_OF_RANGE,
-    /** Code 12. */
+    /** The server does not implement the method. */
     UNIMPLEMENTED,
-    /** Code 13. */
+    /** The server has failed internally. */
     INTERNAL,
-    /** Code 14. */
+    /** The server cannot serve the call now. A write may have taken effect. */
     UNAVAILABLE,
-    /** Code 15. */
+    /** Data is lost or corrupt. */
     DATA_LOSS,
-    /** Code 16. */
+    /** The caller has no valid credentials. */
     UNAUTHENTICATED
 }
