@@ -47,14 +47,16 @@ public final class IndexMemory {
                 "%s  %d of %d keys, bytes per key: %.1f put once, %.1f put twice, %.1f after compaction%n",
                 what,
                 index.current()
-                        .count(new KeyRange(Bytes.EMPTY, KeyRange.FROM_KEY), Long.MAX_VALUE), // so it is still in use
+                        .count(
+                                new KeyRange(Bytes.EMPTY, KeyRange.FROM_KEY),
+                                Long.MAX_VALUE), // keeps the index reachable during the measurement
                 order.length,
                 fresh,
                 changed,
                 compacted);
     }
 
-    /** Makes the same key for the same number. */
+    /** Returns the key for a number. Deterministic. */
     private static Bytes key(int number, boolean chance) {
         Random random = new Random(number);
         return chance ? IndexKeys.random(random) : IndexKeys.key(number, random);

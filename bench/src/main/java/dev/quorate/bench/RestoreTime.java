@@ -22,7 +22,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
- * Measures how long it takes to open a store with a million revisions, and which part of the time its rows are read.
+ * Measures how long it takes to open a store with a million revisions, and how much of that time is spent reading rows.
  */
 public final class RestoreTime {
     private static final int VALUE_BYTES = 256;

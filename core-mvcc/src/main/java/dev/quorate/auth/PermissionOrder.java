@@ -15,7 +15,7 @@ import java.util.List;
  * and insertion sort for up to 12 elements.
  *
  * <p>The input is a sorted list with one more element at the end. For 50 elements or more, Go then moves that element
- * to its place and does not reorder the list otherwise. Go also has a heapsort for long rows of bad pivots, which such
+ * to its place and does not reorder the list otherwise. Go also has a heapsort for long runs of bad pivots, which such
  * lists do not cause. Source: Go 1.26, package {@code sort}; algorithm: https://arxiv.org/abs/2106.05123.
  */
 final class PermissionOrder {

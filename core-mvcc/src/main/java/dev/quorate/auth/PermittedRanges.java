@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Key ranges that a user may access, as an interval tree.
  *
- * <p>All members of a cluster must give the same answer when they apply a transaction. For an empty range, that of etcd
- * depends on the shape of its tree. Therefore this is the same red-black tree, from "Introduction to Algorithms" by
- * Cormen et al., third edition, chapters 13 and 14.3, and it has to be filled in the same order.
+ * <p>All members of a cluster must give the same answer when they apply a transaction. For an empty range, etcd's
+ * answer depends on the shape of its tree. Therefore this is the same red-black tree, from "Introduction to Algorithms"
+ * by Cormen et al., third edition, chapters 13 and 14.3, and it has to be filled in the same order.
  *
  * <p>Thread-safe after the last {@link #add}. Source: etcd v3.7.1, {@code pkg/adt/interval_tree.go} and
  * {@code server/auth/range_perm_cache.go}.
@@ -141,7 +141,7 @@ final class PermittedRanges {
         }
     }
 
-    /** Puts a node below its child of the opposite side. */
+    /** Rotates the subtree of a node: its child on the opposite side becomes its parent. */
     private void rotate(Node node, boolean toLeft) {
         Node child = node.child(!toLeft);
         if (child == null) {

@@ -310,8 +310,8 @@ public final class Membership {
     }
 
     /**
-     * Updates the storage version if it does not fit the cluster version. This is the case if a server of another
-     * version has written the storage, or {@code etcdutl migrate}.
+     * Updates the storage version if it does not fit the cluster version. This happens after {@code etcdutl migrate},
+     * or after a server of another version has written the storage.
      *
      * @param batch receives the rows
      */

@@ -88,7 +88,7 @@ final class Compactions {
         if (run == null) {
             run = new Run(task, state.index(), engine);
         }
-        // Records first, then the index: the scan looks up in the index which records are still needed.
+        // Compacts the records before the index: the scan looks up in the index which records are still needed.
         if (run.step(engine, batch, limit) || index.compact(task.revision(), limit)) {
             return true;
         }

@@ -57,7 +57,7 @@ final class IndexLoader {
             return;
         }
         // A restore with etcdutl and --bump-revision adds an empty record. It belongs to the empty key and has version
-        // 0, but is no tombstone.
+        // 0, but is not a tombstone.
         index.put(key, main, sub, create, Math.max(1, version));
         if (lease == 0) {
             detach();

@@ -110,7 +110,7 @@ public final class MvccStore {
     }
 
     /**
-     * Returns when reads that failed with {@link StoreReplacedException} can be retried.
+     * Returns a future that completes when reads that failed with {@link StoreReplacedException} can be retried.
      *
      * @return completed when the store is readable; fails if the installation of a snapshot has failed, after which the
      *     member stops

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first page has at most ten keys. The limit then doubles while pages are small, and is halved when they are
  * large. If the request has a sort target but no sort order, each page is sorted on its own, in ascending order. (etcd
- * then continues behind the last key of the sorted page, and can skip keys.) Source: etcd v3.7.1,
+ * then continues after the last key of the sorted page, and can skip keys.) Source: etcd v3.7.1,
  * {@code server/etcdserver/v3_server.go}.
  */
 final class PagedRangeStream implements RangeStream {

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * @param nested the decisions of the nested transactions among the operations, in order
  */
 record Decision(boolean succeeded, List<RequestOp> ops, List<Decision> nested) {
-    /** Stands for a missing key in compares, except compares of the value. */
+    /** Placeholder for a missing key in all compares except those of the value. */
     private static final KeyValue ABSENT = new KeyValue(Bytes.EMPTY, 0, 0, 0, Bytes.EMPTY, 0);
 
     static Decision of(ReadView view, TxnRequest request) {

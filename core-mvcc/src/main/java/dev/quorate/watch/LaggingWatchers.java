@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Watchers that have not received all events up to the accepted revision, and how they catch up from the history.
+ * Tracks watchers that have not received all events up to the accepted revision, and lets them catch up from the
+ * history.
  *
  * <p>A watcher here is {@code LAGGING}, or {@code PARKED} while the queue of its stream is full. Several lagging
  * watchers share each {@link HistoryScan}. A watcher that has caught up moves to the index of synced watchers.

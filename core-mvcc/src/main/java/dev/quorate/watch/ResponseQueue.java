@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * once.
  */
 final class ResponseQueue {
-    /** Bytes that a response counts in addition to its events. */
+    /** Estimated overhead of a response in bytes, in addition to its events. */
     private static final int RESPONSE_BYTES = 128;
 
     private final long bytesMax;
@@ -96,7 +96,7 @@ final class ResponseQueue {
         return left;
     }
 
-    @SuppressWarnings("ReferenceEquality") // only the same object counts once; equal events are not searched
+    @SuppressWarnings("ReferenceEquality") // compared by identity, because comparing the events would be too slow
     private static long cost(WatchResponse response, Events previous) {
         long cost = RESPONSE_BYTES;
         if (response.events() != previous) {

@@ -43,8 +43,8 @@ final class Watcher {
     final long startRevision;
 
     /**
-     * The first revision that it still needs. While it is synced, this is only a lower bound that keeps out earlier
-     * revisions, and is not updated: then it has received everything up to the accepted revision of the hub.
+     * First revision that the watcher still needs. Not updated while the watcher is synced; it is then only a lower
+     * bound that filters out earlier revisions.
      */
     long nextRevision;
 

@@ -53,7 +53,7 @@ class RecordsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> RevisionKeys.sub(Bytes.wrap(new byte[19])));
     }
 
-    /** Facts of etcd 3.7.1: the bodies of its requests and responses at {@code /members/hashkv}. */
+    /** Recorded from etcd 3.7.1: the bodies of requests and responses at {@code /members/hashkv}. */
     @Test
     void readsAndWritesHashesLikeEtcd() {
         Bytes answer = Bytes.utf8(

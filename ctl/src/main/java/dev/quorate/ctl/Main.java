@@ -33,7 +33,7 @@ public final class Main {
      *
      * @param arguments the command line
      */
-    @SuppressWarnings("SystemExitOutsideMain") // a process decides its exit code
+    @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::end);
         Console console = console();
@@ -58,8 +58,8 @@ public final class Main {
                 new Resources());
     }
 
-    /** Ends the process after a failure of a thread, such as a program that a watch has started. */
-    @SuppressWarnings("SystemExitOutsideMain") // a process decides its exit code
+    /** Ends the process after a failure of a thread, such as one that runs the program of a watch. */
+    @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     private static void end(Thread thread, Throwable cause) {
         if (!(cause instanceof ExitException)) {
             cause.printStackTrace(System.err);
@@ -68,8 +68,8 @@ public final class Main {
     }
 
     /**
-     * Returns the arguments without loss. The JVM has decoded them, which replaces bytes that are no text; on Linux,
-     * the kernel has the original ones.
+     * Returns the arguments without loss. The JVM has decoded them, which replaces bytes that are not valid text; on
+     * Linux, the kernel has the original ones.
      */
     private static List<String> rawArguments(String[] decoded) {
         boolean lossless = true;

@@ -7,7 +7,7 @@ import dev.quorate.ctl.io.Console;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The user in front of the terminal of the process. */
+/** Terminal and signals of the process, through which the user interacts with a command. */
 final class ProcessUser implements Console.User {
     private static final int END_SECONDS_MAX = 30;
 

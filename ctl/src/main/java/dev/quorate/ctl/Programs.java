@@ -19,7 +19,7 @@ import dev.quorate.ctl.tool.ToolCommands;
 import java.util.List;
 import org.apiguardian.api.API;
 
-/** The programs, each a name with commands. */
+/** Defines the commands of {@code quoratectl}, {@code etcdctl} and {@code etcdutl}. */
 @API(status = API.Status.INTERNAL)
 public final class Programs {
     private static final String OWN_NAME = "quoratectl";

@@ -17,7 +17,7 @@ final class JsonTree {
 
     private JsonTree() {}
 
-    /** Returns the value; an empty text if it is not JSON. */
+    /** Returns the value; an empty string if it is not JSON. */
     static Object parse(String text) throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             parser.nextToken();

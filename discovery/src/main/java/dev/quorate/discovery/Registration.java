@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers a member and waits until all members have registered. While the service is not available, it tries again
- * with growing pauses.
+ * Registers a member and waits until all members have registered. While the service is not available, it retries with
+ * back-off.
  *
  * <p>In etcd, a member that was killed while it waited cannot register again. Here it continues, because an entry with
  * the same id and the same URLs can only be its own.

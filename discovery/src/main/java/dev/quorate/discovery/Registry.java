@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Registry of one new cluster in a discovery service. Methods block. They throw {@link UnavailableException} if the
- * service cannot be reached, and another {@link IOException} if there is no point in trying again.
+ * service cannot be reached, and another {@link IOException} if a retry cannot succeed.
  */
 interface Registry extends AutoCloseable {
     /**
@@ -27,7 +27,7 @@ interface Registry extends AutoCloseable {
     /** Registers a member. */
     void register(String id, String value) throws IOException;
 
-    /** Waits until a member has registered since the last call of {@link #entries}. May also return without need. */
+    /** Waits until a member has registered since the last call of {@link #entries}. May also return spuriously. */
     void awaitChange() throws IOException;
 
     @Override

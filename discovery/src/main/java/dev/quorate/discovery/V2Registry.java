@@ -102,7 +102,7 @@ final class V2Registry implements Registry {
 
     @Override
     public void close() {
-        // the client ends with its last reference
+        // the HTTP client has no close method; it is garbage-collected
     }
 
     private HttpRequest.Builder request(String rest, Duration timeout) throws IOException {

@@ -126,7 +126,7 @@ final class V3Registry implements Registry {
         return known;
     }
 
-    /** Performs a call. As in etcd, every failure is a reason to try again. */
+    /** Performs a call. As in etcd, every failure is retried. */
     private <T> T call(Function<KvCalls, T> request) throws IOException {
         Client limited = connected().within(Deadline.after(timer, requestTimeout.toNanos()));
         try {

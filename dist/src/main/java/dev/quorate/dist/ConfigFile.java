@@ -47,7 +47,7 @@ final class ConfigFile {
      * @param text the file
      * @return texts, booleans, {@link BigDecimal}, lists and maps by key, in the order of the keys; empty for an empty
      *     file
-     * @throws IllegalArgumentException if the text is no YAML, or not a list of keys and values
+     * @throws IllegalArgumentException if the text is not YAML, or not a mapping
      */
     static Map<String, Object> parse(String text) {
         LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();

@@ -17,7 +17,7 @@ record Flag(String name, String type, String fallback, String yamlKey, Support s
         SERVED,
         /** Accepted without effect, as in etcd. */
         IGNORED,
-        /** Accepted without effect, because the JVM has another way to the same end; the server logs a warning. */
+        /** Accepted without effect, because the JVM has its own mechanism for this; the server logs a warning. */
         REPLACED
     }
 

@@ -62,7 +62,7 @@ final class GatewayCommand {
         return address;
     }
 
-    /** Refuses an endpoint that is the gateway itself, which would connect to itself without end. */
+    /** Refuses an endpoint that is the gateway itself, which would connect to itself in a loop. */
     private static void requireOther(ServiceEndpoint endpoint, InetSocketAddress own, String listen)
             throws IOException {
         InetAddress[] addresses;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class GrpcProxyCommand {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxyCommand.class);
 
-    /** Size of the largest message that gRPC for Go accepts, 4 MiB, without the room that listeners add. */
+    /** Size of the largest message that gRPC for Go accepts, 4 MiB, without the overhead that listeners allow. */
     private static final int REQUEST_BYTES_MAX = (4 << 20) - (512 << 10);
 
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");

@@ -36,7 +36,7 @@ public final class Main {
      *
      * @param arguments the command line
      */
-    @SuppressWarnings("SystemExitOutsideMain") // a process decides its exit code
+    @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     public static void main(String[] arguments) {
         Runtime.getRuntime().halt(run(List.of(arguments), System.getenv(), System.out, System.err));
     }
@@ -78,7 +78,7 @@ public final class Main {
      * Halts the process after an uncaught exception in a thread outside the member. {@code System.exit} would wait for
      * the shutdown hooks, and the failed thread may be one of them.
      */
-    @SuppressWarnings("SystemExitOutsideMain") // a process decides its exit code
+    @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     static void end(Thread thread, Throwable cause) {
         try {
             LoggerFactory.getLogger(Main.class)

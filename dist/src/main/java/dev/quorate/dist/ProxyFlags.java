@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /**
  * Flags of {@code gateway start} or {@code grpc-proxy start}, from the table {@code proxy-flags.tsv}.
  *
- * <p>Unlike the flags of the server, they follow the rules of Go's pflag package: they have two dashes, can stand
- * before and after the words of the command, and lists add up. There are no environment variables for them.
+ * <p>Unlike the flags of the server, they follow the rules of Go's pflag package: they have two dashes and may precede
+ * or follow the command, and repeated lists are concatenated. There are no environment variables for them.
  */
 final class ProxyFlags {
     private static final String LIST = "strings";
@@ -117,7 +117,7 @@ final class ProxyFlags {
         return Values.duration(get(name));
     }
 
-    /** Returns a number; larger ones than an {@code int} can hold count as its maximum. */
+    /** Returns a number, capped at {@code Integer.MAX_VALUE}. */
     int number(String name) {
         return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, Values.number(get(name))));
     }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The log line with all settings that a start writes. Operators and etcd's own tests search it.
+ * Log line that lists all settings at start-up. Operators and etcd's own tests search it.
  *
  * <p>Source: etcd v3.7.1, {@code print} in {@code server/embed/etcd.go}; names and forms are the same.
  */

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Texts of settings as values. Messages are those of Go's flag package where it has some. */
+/** Parses the values of settings. Error messages are those of Go's flag package, where it has one. */
 final class Values {
     private static final Pattern DECIMAL = Pattern.compile("0|[1-9](_?[0-9])*");
     private static final Pattern HEXADECIMAL = Pattern.compile("0[xX](_?[0-9a-fA-F])+");
@@ -43,7 +43,7 @@ final class Values {
         }
     }
 
-    /** Checks one of the known values, or several with commas between them. */
+    /** Checks that a value, or each element of a comma-separated list, is one of the known values. */
     private static void checkChoice(String text, boolean several, String choices) {
         List<String> known = List.of(choices.split("\\|"));
         for (String value : several ? text.split(",", -1) : new String[] {text}) {
@@ -111,7 +111,7 @@ final class Values {
         return text.startsWith("-") ? number.negate() : number;
     }
 
-    /** Flags of this type report the words of Go's parser. */
+    /** Flags of this type report the error text of Go's parser. */
     private static void unsigned32(String text) {
         try {
             unsigned(text, Integer.SIZE);
@@ -127,7 +127,7 @@ final class Values {
         }
     }
 
-    /** Returns the values of a list with commas between them. */
+    /** Splits a comma-separated list. */
     static Set<String> set(String text) {
         return Stream.of(text.split(",")).filter(value -> !value.isEmpty()).collect(Collectors.toSet());
     }

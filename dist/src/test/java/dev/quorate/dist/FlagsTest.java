@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command line. Messages and exit codes were read off etcd 3.7.1 on the same words. */
+/** Parsing of the command line. Messages and exit codes are those of etcd 3.7.1 for the same arguments. */
 class FlagsTest {
     private final Flags flags = Flags.load();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The launcher, with programs in place of Java that write how they were called. */
+/** Runs the launcher with a fake {@code java} that records its arguments. */
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("src/main/launch/quorated");
 

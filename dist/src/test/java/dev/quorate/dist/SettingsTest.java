@@ -63,7 +63,7 @@ class SettingsTest {
         return of(Map.of("config-file", file.toString()), Map.of());
     }
 
-    /** Facts read off etcd 3.7.1 with the same files. */
+    /** Expected results were observed with etcd 3.7.1 and the same files. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         pre-vote: no                       | pre-vote               | false

@@ -36,7 +36,7 @@ final class Leases {
         long id = FIRST_ID + file.modifiedIndex();
         long seconds = Math.floorDiv(expiry - nowNanos - 1, NANOS_PER_SECOND) + 1;
         if (target != null) {
-            target.grant(id, Math.max(1, seconds)); // the leader revokes it soon, so that all members do it together
+            target.grant(id, Math.max(1, seconds)); // the leader revokes an expired one through the log
         }
         return id;
     }

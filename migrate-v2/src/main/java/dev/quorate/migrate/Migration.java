@@ -71,7 +71,7 @@ public final class Migration {
     }
 
     /**
-     * Sets another data directory for the new data. The one that is read then keeps its place.
+     * Sets another data directory for the new data. The source directory is then not renamed.
      *
      * @param dataDir the directory; must not contain a member
      * @return this
@@ -139,7 +139,7 @@ public final class Migration {
     /**
      * Reads the member and writes the new data.
      *
-     * @param progress receives the number of migrated keys now and then
+     * @param progress receives the number of migrated keys periodically
      * @return the result
      * @throws dev.quorate.migrate.member.DamagedDataException if the data is incomplete
      * @throws IllegalArgumentException if there is no member, if it runs, or if its version has no v2 data
@@ -166,7 +166,7 @@ public final class Migration {
     /**
      * Reads the member and converts its data, but writes nothing.
      *
-     * @param progress receives the number of converted keys now and then
+     * @param progress receives the number of converted keys periodically
      * @return the report that {@link #run} would return
      * @throws IOException if the transformer fails
      */

@@ -22,9 +22,9 @@ import java.util.ServiceLoader;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Recorded data directories, and what {@code etcdctl migrate} has made of them. */
+/** Recorded data directories, and the results of {@code etcdctl migrate} on them. */
 public final class RecordedMember {
-    /** A clock that stands still, long before the recorded TTLs end. */
+    /** A fixed clock, long before the recorded TTLs end. */
     public static final Clock CLOCK = new Clock() {
         @Override
         public long monotonicNanos() {

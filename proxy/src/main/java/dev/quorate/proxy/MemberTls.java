@@ -24,8 +24,8 @@ public final class MemberTls {
      * Loads the certificates.
      *
      * @param provider reads the files
-     * @param certFile certificate of the proxy; empty for none. It must have no common name: members would take that
-     *     for the user of all requests
+     * @param certFile certificate of the proxy; empty for none. It must have no common name: members would use that
+     *     name as the user of all requests
      * @param keyFile its private key
      * @param caFile authorities of the members; empty for those of the platform
      * @param verified whether certificates of members are verified

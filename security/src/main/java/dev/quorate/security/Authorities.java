@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Certificate authorities that are trusted. The JDK builds and validates the path to an authority; this class adds the
  * rules in which Go is stricter than the JDK: authorities expire too, each certificate of a path must allow the purpose
  * of the connection, and signatures with SHA-1 are not accepted. Unlike the trust manager of the JDK, it does not
- * require the key usage of the first certificate to include signatures, as Go does not.
+ * require the key usage of the first certificate to include signatures, nor does Go.
  *
  * <p>Source: Go 1.26, {@code crypto/x509/verify.go}. Immutable.
  *

@@ -42,7 +42,7 @@ final class FileKeys extends X509ExtendedKeyManager {
      *
      * @param certFile certificate with its intermediate certificates; empty for a client without one
      * @param keyFile private key
-     * @param owner whose certificate it is, in log messages
+     * @param owner owner of the certificate, for log messages
      */
     FileKeys(String certFile, String keyFile, String owner) {
         this.certFile = certFile;

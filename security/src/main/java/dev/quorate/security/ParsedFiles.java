@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A value that is parsed from files. The files are read whenever the value is requested, and are parsed again only if
- * they have changed. This finds each change, unlike a comparison of file times, and costs little, since certificates
+ * they have changed. This detects every change, unlike a comparison of file times, and costs little, since certificates
  * are small and cached by the operating system. Thread-safe.
  */
 final class ParsedFiles<T> {

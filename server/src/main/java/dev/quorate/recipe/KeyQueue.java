@@ -116,8 +116,8 @@ final class KeyQueue {
     }
 
     /**
-     * Converts a failure to the error that etcd returns. In etcd, these services are clients of the store, which lose
-     * the status code and keep only the text.
+     * Converts a failure to the error that etcd returns. In etcd, these services call the store through a client that
+     * drops the status code and keeps only the text.
      */
     static Throwable toClientError(Throwable failure) {
         Throwable cause = EtcdException.causeOf(failure);

@@ -68,7 +68,7 @@ public final class ProtoShape {
 
     private ProtoShape with(byte encoding, int... fields) {
         int length = Math.max(1, encodings.length);
-        for (int field : fields) { // no stream: the command line starts faster without that part of the JDK
+        for (int field : fields) { // a loop, because loading java.util.stream delays the start of the command line
             length = Math.max(length, field + 1);
         }
         byte[] more = Arrays.copyOf(encodings, length);

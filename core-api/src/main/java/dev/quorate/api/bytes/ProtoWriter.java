@@ -253,7 +253,7 @@ public final class ProtoWriter {
     }
 
     /**
-     * Makes room, so that the next writes copy nothing.
+     * Reserves capacity, so that the next writes need not grow the array.
      *
      * @param more number of bytes
      */

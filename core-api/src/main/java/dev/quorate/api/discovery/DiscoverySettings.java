@@ -54,7 +54,7 @@ public record DiscoverySettings(
         return url.isEmpty() ? token : url;
     }
 
-    /** Returns a text without the password. */
+    /** Omits the password, which must not be logged. */
     @Override
     public String toString() {
         return "DiscoverySettings[url=" + url + ", endpoints=" + endpoints + ", token=" + token + ", domain=" + domain
@@ -66,8 +66,8 @@ public record DiscoverySettings(
      *
      * @param dialTimeout time limit of connecting
      * @param requestTimeout time limit of a request
-     * @param keepAliveTime idle time after which the server is asked for a sign of life
-     * @param keepAliveTimeout time limit of that sign of life
+     * @param keepAliveTime idle time after which the client pings the server
+     * @param keepAliveTimeout timeout of that ping
      * @param tls certificates
      * @param user name of the user, or {@code name:password}; empty for none
      * @param password its password; empty for none
@@ -90,7 +90,7 @@ public record DiscoverySettings(
                 "",
                 "");
 
-        /** Returns a text without the password. */
+        /** Omits the password, which must not be logged. */
         @Override
         public String toString() {
             return "ClientSettings[tls=" + tls + "]";
@@ -98,7 +98,7 @@ public record DiscoverySettings(
     }
 
     /**
-     * PEM files; empty texts stand for none.
+     * Paths of PEM files. An empty path means that the file is not configured.
      *
      * @param cert certificate of the client
      * @param key its private key

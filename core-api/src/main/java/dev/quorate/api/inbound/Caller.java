@@ -39,7 +39,7 @@ public record Caller(boolean trusted, String user, String token, String certific
         return new Caller(false, "", token, certificateName, address);
     }
 
-    /** Returns a text without the token, which must not reach a log. */
+    /** Omits the token, which must not be logged. */
     @Override
     public String toString() {
         return trusted

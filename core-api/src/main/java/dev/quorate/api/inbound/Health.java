@@ -69,7 +69,7 @@ public interface Health {
 
     /**
      * Registers a callback for the loss of the leader. It is called whenever this member has known no leader for three
-     * election timeouts, repeatedly if that lasts.
+     * election timeouts, and again until there is a leader.
      *
      * @param then callback; runs on a thread of the member and must not block
      * @return removes the callback
@@ -77,10 +77,10 @@ public interface Health {
     Runnable whenLeaderLost(Runnable then);
 
     /**
-     * Registers a listener for whether clients should send requests to this member. A member that does not want them
-     * still serves them, perhaps slowly.
+     * Registers a listener for whether clients should send requests to this member. The member serves requests in
+     * either state, but perhaps slowly.
      *
-     * @param listener called at once with the present state, and then after each change; runs on a thread of the member
+     * @param listener called at once with the current state, and then after each change; runs on a thread of the member
      *     and must not block
      */
     default void whenServingChanges(Consumer<Boolean> listener) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watchers that share one queue of responses.
  *
- * <p>The caller sets the pace. The size of the queue in bytes is bounded. A watcher that does not fit is served from
- * storage when there is room again, so no event is lost.
+ * <p>The caller pulls the responses. The size of the queue in bytes is bounded. A watcher that does not fit is served
+ * from storage when there is room again, so no event is lost.
  *
  * <p>Thread-safe, except that {@link #poll} must be called by one thread at a time.
  */

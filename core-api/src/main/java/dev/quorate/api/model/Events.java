@@ -11,7 +11,8 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * List of events that are stored encoded, as {@code mvccpb.Event}. An event is so encoded once for all of its watchers.
+ * List of events that are stored encoded, as {@code mvccpb.Event}. Each event is therefore encoded once for all of its
+ * watchers.
  *
  * <p>{@link #get} decodes on each call. Immutable.
  */

@@ -84,7 +84,7 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
 
     /** Builder of a list. Not thread-safe. */
     public static final class Builder {
-        /** Limits the waste if later records are smaller. */
+        /** Limits the unused capacity if later records are smaller than estimated. */
         private static final int EXPECTED_BYTES_MAX = 8 << 20;
 
         private final ProtoWriter writer = new ProtoWriter(256);

@@ -26,7 +26,7 @@ public final class DurationText {
      *
      * @param text such as {@code 300ms}, {@code -1.5h} or {@code 2h45m}; only zero needs no unit
      * @return the duration, in whole nanoseconds
-     * @throws IllegalArgumentException if the text is no duration, or one of more than 292 years
+     * @throws IllegalArgumentException if the text is not a duration, or exceeds 292 years
      */
     public static Duration parse(String text) {
         return Duration.ofNanos(nanos(text));
@@ -37,7 +37,7 @@ public final class DurationText {
      *
      * @param text such as {@code 300ms}, {@code -1.5h} or {@code 2h45m}; only zero needs no unit
      * @return nanoseconds
-     * @throws IllegalArgumentException if the text is no duration, or one of more than 292 years
+     * @throws IllegalArgumentException if the text is not a duration, or exceeds 292 years
      */
     public static long nanos(String text) {
         boolean negative = text.startsWith("-");
@@ -45,7 +45,7 @@ public final class DurationText {
         if (body.equals("0")) {
             return 0;
         }
-        long sum = 0; // negative, since there is one more negative number
+        long sum = 0; // accumulated as a negative number, so that Long.MIN_VALUE fits
         int start = 0;
         try {
             do {
@@ -87,7 +87,7 @@ public final class DurationText {
         return character >= '0' && character <= '9';
     }
 
-    /** Returns a whole number with the opposite sign. */
+    /** Parses an integer and returns it negated. */
     private static long negated(String text, int start, int end) {
         long number = 0;
         for (int i = start; i < end; i++) {
@@ -96,7 +96,7 @@ public final class DurationText {
         return number;
     }
 
-    /** Returns the nanoseconds behind a decimal point, computed as Go does. */
+    /** Returns the nanoseconds after a decimal point, computed as Go does. */
     private static long fraction(String digits, long unitNanos) {
         String exact = digits.substring(0, Math.min(digits.length(), FRACTION_DIGITS_MAX));
         return exact.isEmpty() ? 0 : (long) (Long.parseLong(exact) * (unitNanos / Math.pow(10, exact.length())));

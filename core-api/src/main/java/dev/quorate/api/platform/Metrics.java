@@ -67,8 +67,8 @@ public interface Metrics {
     Histogram histogram(String name, String help, double[] buckets, String... labels);
 
     /**
-     * Registers metrics of which all values are still zero, and which therefore matter only to a reader of the
-     * registry. A start would else spend much of its time on them.
+     * Defers the registration of metrics until the registry is first read, which shortens the start. Only for metrics
+     * whose values are still zero.
      *
      * @param registration registers the metrics; called once, before the first read or at once
      */

@@ -5,13 +5,13 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /**
- * Requirements for the certificates of others, beside a trusted authority. Immutable.
+ * Requirements for the certificates of remote parties, in addition to the signature of a trusted authority. Immutable.
  *
  * @param clientsRequired whether clients must present a certificate; implied by {@link TlsFiles#trustedCaFile}
  * @param commonNames if not empty, a certificate must have one of these common names. Applies to accepted and to
  *     outgoing connections, as in etcd
  * @param hosts if not empty, a certificate must be valid for one of these host names or IP addresses. Applies like
- *     {@code commonNames}, and excludes them
+ *     {@code commonNames}, and cannot be combined with them
  * @param clientAddress whether the subject alternative names of a client certificate, if any, must include the address
  *     of the client. The transport must set that address as peer host of the {@link javax.net.ssl.SSLEngine}, and must
  *     run the tasks of the engine on a thread that may block

@@ -5,8 +5,8 @@ import dev.quorate.api.bytes.Bytes;
 import org.apiguardian.api.API;
 
 /**
- * Hashes passwords with bcrypt. Thread-safe. Each call needs milliseconds to seconds of CPU time, so that callers run
- * it on threads of their own.
+ * Hashes passwords with bcrypt. Thread-safe. Each call needs milliseconds to seconds of CPU time, so callers should run
+ * it on a dedicated pool.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface PasswordHasher {
@@ -28,7 +28,7 @@ public interface PasswordHasher {
      *
      * @param password the password, of any length
      * @param hash a result of {@link #hash}, also of another bcrypt implementation
-     * @return false if it was made from another password, or is no bcrypt hash
+     * @return false if it was made from another password, or is not a bcrypt hash
      */
     boolean matches(Bytes password, Bytes hash);
 }

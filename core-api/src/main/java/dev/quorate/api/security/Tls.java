@@ -22,8 +22,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public record Tls(Credentials server, Credentials client, boolean clientAuth, TlsProtocols protocols) {
     /**
-     * Own keys, and the check of the certificates of others. Both read files, so that they must not be called on an
-     * event loop.
+     * Key manager and trust manager. Both read files, so they must not be called on an event loop.
      *
      * @param keys private keys with their certificates
      * @param trust checks certificates

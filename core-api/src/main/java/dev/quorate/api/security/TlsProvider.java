@@ -22,7 +22,7 @@ public interface TlsProvider {
     Tls load(TlsSettings settings) throws IOException;
 
     /**
-     * Loads what a client needs. Unlike a server, it may have no certificate.
+     * Loads the credentials of a client. Unlike a server, a client need not have a certificate.
      *
      * @param settings files and rules; the certificates of servers are not verified if they are {@code selfSigned}
      * @return credentials for outgoing connections

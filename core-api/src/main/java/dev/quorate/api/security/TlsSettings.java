@@ -7,10 +7,10 @@ import org.apiguardian.api.API;
  * TLS settings for one kind of connections. Immutable.
  *
  * @param files certificates, keys and revocations
- * @param rules requirements for the certificates of others
+ * @param rules requirements for the certificates of remote parties
  * @param protocols versions and cipher suites
- * @param selfSigned whether the own certificate is self-signed by {@link TlsProvider#selfSigned}. As other members have
- *     such certificates too, those of servers are not verified
+ * @param selfSigned whether the certificate of this member is self-signed by {@link TlsProvider#selfSigned}. As other
+ *     members have such certificates too, those of servers are not verified
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols protocols, boolean selfSigned) {
@@ -19,7 +19,7 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
             new TlsSettings(TlsFiles.NONE, CertificateRules.NONE, TlsProtocols.DEFAULTS, false);
 
     /**
-     * Returns a copy for a self-signed certificate. It has no rules for the certificates of others, as in etcd.
+     * Returns a copy for a self-signed certificate. It has no rules for the certificates of remote parties, as in etcd.
      *
      * @param value files of {@link TlsProvider#selfSigned}
      * @return the copy
@@ -31,7 +31,7 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
     /**
      * Returns a copy with another value of {@link #rules}.
      *
-     * @param value requirements for the certificates of others
+     * @param value requirements for the certificates of remote parties
      * @return the copy
      */
     public TlsSettings withRules(CertificateRules value) {

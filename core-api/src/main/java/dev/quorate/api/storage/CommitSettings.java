@@ -4,12 +4,13 @@ package dev.quorate.api.storage;
 import org.apiguardian.api.API;
 
 /**
- * When an engine writes its changes to disk by itself, without a call of {@link StorageEngine#flush}. A shorter time
- * costs more disk writes, a longer one lets the owner replay more of its log after a crash.
+ * Schedule on which an engine writes its changes to disk without a call of {@link StorageEngine#flush}. A shorter time
+ * costs more disk writes, a longer one means more log entries to replay after a crash.
  *
  * @param intervalMillis longest time between a change and its commit, at least 1
  * @param changesMax number of changes after which the engine commits earlier, at least 1
- * @param sync whether commits wait until the disk has stored them; without, a crash of the machine can damage the store
+ * @param sync whether commits wait until the disk has stored them; if false, a crash of the machine can damage the
+ *     store
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record CommitSettings(int intervalMillis, int changesMax, boolean sync) {

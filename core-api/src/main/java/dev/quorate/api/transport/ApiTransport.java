@@ -23,7 +23,8 @@ public interface ApiTransport {
     String name();
 
     /**
-     * Prepares everything but the ports. This takes long, so a member does it while it joins its cluster.
+     * Initializes the transport without opening its ports. This is slow, so a member calls it while it joins its
+     * cluster.
      *
      * @param services services of the member
      * @param settings addresses and limits

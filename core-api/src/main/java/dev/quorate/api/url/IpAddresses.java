@@ -47,7 +47,10 @@ public final class IpAddresses {
         return before >= 0 && after >= 0 && before + after < GROUPS;
     }
 
-    /** Counts groups of 16 bits, an IPv4 address at the end as two. Returns a large negative number if one is wrong. */
+    /**
+     * Counts groups of 16 bits, an IPv4 address at the end as two. Returns a large negative number if a group is
+     * malformed.
+     */
     private static int groups(String text, boolean atEnd) {
         List<String> parts = List.of(text.split(":", -1));
         int count = 0;

@@ -32,8 +32,8 @@ public record MemberUrl(String scheme, String address, String path, String text)
     /**
      * Parses URLs of members.
      *
-     * @param urls at least one; blanks around them are ignored
-     * @return them, sorted by text
+     * @param urls at least one; spaces around them are ignored
+     * @return the URLs, sorted by text
      * @throws IllegalArgumentException if one of them is neither {@code http://HOST:PORT}, {@code https://HOST:PORT}
      *     nor a {@code unix} or {@code unixs} URL; the message names it
      */
@@ -68,7 +68,7 @@ public record MemberUrl(String scheme, String address, String path, String text)
     /**
      * Parses a URL of any scheme, with or without a port.
      *
-     * @param text the URL; blanks around it are ignored
+     * @param text the URL; spaces around it are ignored
      * @return its parts
      * @throws IllegalArgumentException if it is malformed; the message names it
      */
@@ -149,7 +149,7 @@ public record MemberUrl(String scheme, String address, String path, String text)
                 scheme + escaped(url.substring(colon)));
     }
 
-    /** Returns the index of the colon behind the scheme, 0 if there is no scheme. */
+    /** Returns the index of the colon after the scheme, 0 if there is no scheme. */
     private static int schemeEnd(String url) {
         for (int i = 0; i < url.length(); i++) {
             char c = url.charAt(i);
@@ -203,7 +203,7 @@ public record MemberUrl(String scheme, String address, String path, String text)
         unescaped(userInfo, false);
     }
 
-    /** Decodes percent signs. In a host they may stand for bytes outside ASCII and for a percent sign only. */
+    /** Decodes percent-encoding. In a host, only non-ASCII bytes and the percent sign may be encoded. */
     private static String unescaped(String text, boolean host) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         byte[] raw = text.getBytes(StandardCharsets.UTF_8);
@@ -226,7 +226,7 @@ public record MemberUrl(String scheme, String address, String path, String text)
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /** Writes blanks and characters outside ASCII as percent signs with their bytes. */
+    /** Percent-encodes spaces and non-ASCII characters. */
     private static String escaped(String text) {
         StringBuilder escaped = new StringBuilder();
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {

@@ -20,7 +20,7 @@ import java.util.Arrays;
  * +-------+------+---------+-------+------------+-------+--------+-----------------+------+----------------+
  *                                                                                  used
  * epoch      = the page may only be changed in this epoch
- * used       = offset behind the last entry
+ * used       = offset after the last entry
  * tombstones = number of entries with a tombstone as value
  * entry      = length of the value (1 byte), key without the prefix, value
  * slot i     = offset of entry i, in 2 bytes, or in 4 if the page is too large for that
@@ -159,7 +159,7 @@ final class KeyPage {
         return prefixLength(page) + end(page, i) - page[start] - start - 1;
     }
 
-    /** Copies the rest of a key to its position behind the prefix, which the array already contains. */
+    /** Copies the rest of a key to its position after the prefix, which the array already contains. */
     static void copySuffix(byte[] page, int i, byte[] into) {
         int start = start(page, i);
         System.arraycopy(page, start + 1, into, prefixLength(page), end(page, i) - page[start] - start - 1);
@@ -286,7 +286,7 @@ final class KeyPage {
      * @param epoch the current epoch
      * @param entries the entries to choose from
      * @param from index of the first entry
-     * @param to index behind the last entry
+     * @param to index after the last entry
      */
     static byte[] fill(long epoch, PageEntries entries, int from, int to) {
         int count = to - from;

@@ -15,7 +15,7 @@ final class Varints {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
-    /** Writes a number and returns the index behind it. */
+    /** Writes a number and returns the index after it. */
     static int write(byte[] into, int at, long value) {
         int next = at;
         long rest = value;

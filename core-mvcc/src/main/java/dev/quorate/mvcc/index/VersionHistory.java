@@ -20,13 +20,13 @@ import dev.quorate.mvcc.index.VersionIndex.Version;
  *
  * <p>An address consists of the number of a chunk and an index in it. Versions are appended in the order of the
  * revisions that superseded them, and compaction needs the same order: it drops whole chunks from the beginning,
- * without a search. {@link VersionHistoryWriter} only writes behind the last version that a published view can reach.
+ * without a search. {@link VersionHistoryWriter} only writes after the last version that a published view can reach.
  */
 final class VersionHistory {
     static final int CHUNK_BITS = 15;
     static final int CHUNK_BYTES = 1 << CHUNK_BITS;
 
-    /** The first element is the oldest remaining chunk. Elements behind the newest chunk may be null. */
+    /** The first element is the oldest remaining chunk. Elements after the newest chunk may be null. */
     private final byte[][] chunks;
 
     private final long first; // number of the oldest remaining chunk

@@ -149,7 +149,7 @@ public interface VersionIndex {
             return version;
         }
 
-        /** Returns whether the key exists, so that this is no tombstone. */
+        /** Returns whether the key exists, that is, whether this version is not a tombstone. */
         boolean isLive() {
             return version != 0;
         }

@@ -5,7 +5,7 @@ import dev.quorate.ctl.line.Command;
 import java.util.List;
 import org.apiguardian.api.API;
 
-/** The commands to look at keys and to copy them. */
+/** Commands that browse, export and import keys. */
 @API(status = API.Status.INTERNAL)
 public final class BrowseCommands {
     private BrowseCommands() {}

@@ -40,7 +40,7 @@ final class FlatObject {
         return new IllegalArgumentException("expected " + expected + " at character " + (at + 1));
     }
 
-    /** Returns the next character that is no space, or 0 at the end. */
+    /** Returns the next character that is not a space, or 0 at the end. */
     private char peek() {
         while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
             at++;

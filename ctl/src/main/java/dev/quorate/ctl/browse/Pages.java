@@ -11,7 +11,7 @@ import dev.quorate.ctl.io.Progress;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Reads all keys with a prefix in parts, so that no response is large. All parts are of one revision. */
+/** Reads all keys with a prefix page by page, so that no response is large. All pages have the same revision. */
 final class Pages {
     private static final int LIMIT = 1000;
 

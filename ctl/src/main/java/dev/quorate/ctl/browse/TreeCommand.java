@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** {@code tree}: prints keys as a tree of their parts between slashes. */
+/** {@code tree}: prints keys as a tree of their slash-separated segments. */
 final class TreeCommand {
     private TreeCommand() {}
 
@@ -26,7 +26,7 @@ final class TreeCommand {
                 .runs(TreeCommand::run);
     }
 
-    /** A part of keys. */
+    /** Node of the tree: one segment of a key. */
     private static final class Node {
         private final Map<String, Node> children = new TreeMap<>();
         private boolean key;
@@ -46,7 +46,7 @@ final class TreeCommand {
             node.key = true;
         }
 
-        /** The lines already show where a part begins, except for the first slash of a key. */
+        /** The lines already show where a segment begins, except for the first slash of a key. */
         private static String shown(String part, String indent) {
             return part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part;
         }

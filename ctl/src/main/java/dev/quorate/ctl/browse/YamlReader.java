@@ -17,7 +17,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads maps of texts from YAML: either lists of them, as {@link YamlWriter} writes, or one in each document. Keeps
+ * Reads string maps from YAML: either a list of maps, as {@link YamlWriter} writes it, or one map per document. Keeps
  * only one map in memory.
  */
 final class YamlReader {

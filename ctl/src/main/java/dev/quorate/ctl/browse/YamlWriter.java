@@ -25,8 +25,8 @@ import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.events.StreamStartEvent;
 
 /**
- * Writes keys and values as a list in YAML, one after the other. Texts are in quotes, so that no reader takes them for
- * numbers or booleans; those of several lines are blocks.
+ * Writes keys and values as a list in YAML, one after the other. Strings are quoted, so that no parser reads them as
+ * numbers or booleans. Multi-line strings are written as blocks.
  */
 final class YamlWriter implements AutoCloseable {
     static final String BINARY = "tag:yaml.org,2002:binary";
@@ -81,7 +81,10 @@ final class YamlWriter implements AutoCloseable {
                 ScalarStyle.SINGLE_QUOTED);
     }
 
-    /** Returns quotes with escapes for texts that have other characters than letters, digits and those of ASCII. */
+    /**
+     * Returns the scalar style of a string: double-quoted with escapes if it has a character that is neither a letter
+     * nor printable ASCII.
+     */
     private static ScalarStyle style(String text) {
         if (!text.codePoints()
                 .allMatch(each -> each == '\n' || (each >= ' ' && each <= '~') || Character.isLetter(each))) {

@@ -187,7 +187,7 @@ final class Channel implements AutoCloseable {
         }
     }
 
-    /** A refused certificate is the cause of a failed handshake, and says more than that. */
+    /** If a refused certificate caused the handshake to fail, report the certificate: it is more specific. */
     private static String describe(IOException e) {
         Throwable shown = e;
         while (shown.getCause() != null && shown.getCause() != shown) {

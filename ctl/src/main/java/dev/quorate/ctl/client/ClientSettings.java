@@ -11,8 +11,8 @@ import org.apiguardian.api.API;
  * @param tls certificates
  * @param credentials user or token
  * @param dialTimeoutNanos time limit of the authentication, in nanoseconds
- * @param keepAliveNanos time without a message after which the server is asked for a sign of life, in nanoseconds
- * @param keepAliveTimeoutNanos time limit of that sign of life, in nanoseconds
+ * @param keepAliveNanos time without a message after which the client pings the server, in nanoseconds
+ * @param keepAliveTimeoutNanos timeout of that ping, in nanoseconds
  * @param sizes limits of messages
  */
 @API(status = API.Status.INTERNAL)

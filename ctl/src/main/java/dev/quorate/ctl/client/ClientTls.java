@@ -108,7 +108,7 @@ final class ClientTls {
             return new TrustManager[] {new AcceptAllTrustManager()};
         }
         if (settings.authorities().isEmpty()) {
-            return null; // those of the platform
+            return null; // selects the trusted authorities of the platform
         }
         KeyStore store = emptyStore();
         int number = 0;

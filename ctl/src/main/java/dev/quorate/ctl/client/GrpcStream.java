@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * A gRPC call with any number of messages in both directions. Thread-safe.
  *
  * <p>Received messages wait in a queue. Once it holds {@link #WINDOW} bytes, the server must wait until the caller
- * takes some.
+ * reads from it.
  */
 @API(status = API.Status.INTERNAL)
 public final class GrpcStream {
-    /** Bytes that the server may send before it needs credit. */
+    /** Flow-control window of the stream in bytes. */
     static final int WINDOW = 1 << 22;
 
     private static final int PREFIX = 5;
@@ -39,12 +39,12 @@ public final class GrpcStream {
     private int sendWindow;
     private final Queue<Bytes> messages = new ArrayDeque<>();
     private long queuedBytes;
-    /** Bytes that were received and for which the server has no new credit yet. */
+    /** Received bytes for which no WINDOW_UPDATE was sent yet. */
     private int owed;
 
     private final byte[] prefix = new byte[PREFIX];
     private int prefixLength;
-    /** Start of a message whose rest is still missing; grows, because its length is only what the server claims. */
+    /** Buffer of an incomplete message. Grows on demand, because the announced length is not trusted. */
     private byte @Nullable [] partial;
 
     private int partialLength;
@@ -102,7 +102,7 @@ public final class GrpcStream {
         }
     }
 
-    /** Appends the frame of a message that fits into one frame and needs no further credit, as nearly all do. */
+    /** Appends the frame of a message that fits into one frame and into the flow-control window, as nearly all do. */
     boolean takeWhole(Bytes message, ByteArrayOutputStream frames) {
         checkSize(message);
         int length = message.length() + PREFIX;
@@ -192,7 +192,7 @@ public final class GrpcStream {
         sendWindow += credit;
     }
 
-    /** Takes data and returns the credit that the server gets for it. */
+    /** Called for a DATA frame. Returns the increment of the flow-control window to send. */
     int receive(byte[] data, int start, int end, boolean last) {
         owed += data.length;
         int at = start;
@@ -261,7 +261,7 @@ public final class GrpcStream {
         }
     }
 
-    /** Takes the headers of the response, or its trailers if they end the stream. */
+    /** Called with the headers of the response, or with its trailers if they end the stream. */
     void headers(Map<String, String> headers, boolean last) {
         String http = headers.get(":status");
         if (http != null && !http.equals("200")) {
@@ -292,7 +292,7 @@ public final class GrpcStream {
                         : URLDecoder.decode(message.replace("+", "%2B"), StandardCharsets.UTF_8));
     }
 
-    /** Ends the call; null means success. Messages that were received before can still be taken. */
+    /** Ends the call; null means success. Messages that were received before can still be read. */
     void end(@Nullable EtcdException cause) {
         if (!ended) {
             ended = true;

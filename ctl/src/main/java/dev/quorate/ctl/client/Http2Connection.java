@@ -46,11 +46,11 @@ final class Http2Connection implements AutoCloseable {
     private static final int FRAME_LENGTH_MAX = 16384;
     private static final int HEADER_BLOCK_MAX = 1 << 20;
     private static final int INITIAL_WINDOW = 65535;
-    /** Bytes that the server may send on the connection before it needs credit. */
+    /** Flow-control window of the connection in bytes. */
     private static final int CONNECTION_WINDOW = 1 << 24;
 
     private static final int KEEP_ALIVE_MILLIS_MIN =
-            10_000; // as grpc-go; servers close connections that ask more often
+            10_000; // as grpc-go; servers close connections that ping more often
 
     private final Socket socket;
     private final OutputStream out;
@@ -65,7 +65,7 @@ final class Http2Connection implements AutoCloseable {
     private int initialSendWindow = INITIAL_WINDOW;
     private @Nullable EtcdException failure;
 
-    /** Bytes that were received since the last credit. Used by the reading thread only. */
+    /** Bytes that were received since the last WINDOW_UPDATE. Used by the reading thread only. */
     private int received;
 
     private boolean pinged;
@@ -138,7 +138,7 @@ final class Http2Connection implements AutoCloseable {
     GrpcStream start(String path, Map<String, String> metadata, @Nullable Bytes message) {
         byte[] headers = Hpack.request(tls, endpoint.authority(), "/" + path, metadata);
         GrpcStream stream;
-        synchronized (writeLock) { // stream numbers must grow on the wire
+        synchronized (writeLock) { // stream ids must increase on the wire
             synchronized (this) {
                 if (failure != null) {
                     throw failure;
@@ -161,7 +161,10 @@ final class Http2Connection implements AutoCloseable {
         return stream;
     }
 
-    /** Takes credit for data of a stream. Called with the monitor held. Returns 0 if the stream must wait. */
+    /**
+     * Reserves flow-control window for data of a stream. Called with the monitor held. Returns 0 if the stream must
+     * wait.
+     */
     int takeCredit(int wanted, int streamWindow) {
         int credit = Math.min(Math.min(wanted, FRAME_LENGTH_MAX), Math.min(sendWindow, streamWindow));
         if (credit <= 0) {
@@ -171,7 +174,7 @@ final class Http2Connection implements AutoCloseable {
         return credit;
     }
 
-    /** Takes credit for a whole frame or none at all. Called with the monitor held. */
+    /** Reserves flow-control window for a whole frame, or nothing. Called with the monitor held. */
     boolean takeWhole(int length) {
         if (length > FRAME_LENGTH_MAX || length > sendWindow) {
             return false;
@@ -287,7 +290,7 @@ final class Http2Connection implements AutoCloseable {
         }
     }
 
-    /** Called when the server has been silent. Asks for a sign of life if calls are pending. */
+    /** Called when the server has been silent. Sends a ping if calls are pending. */
     private void checkAlive(SocketTimeoutException silence) throws IOException {
         if (!established) {
             throw silence;
@@ -417,7 +420,7 @@ final class Http2Connection implements AutoCloseable {
         notifyAll();
     }
 
-    /** The server answers calls up to a number and accepts no new ones. */
+    /** GOAWAY: the server completes the streams up to a given id and accepts no new ones. */
     private synchronized void goAway(byte[] payload) {
         int last = number(payload, 0) & Integer.MAX_VALUE;
         EtcdException gone = new EtcdException(StatusCode.UNAVAILABLE, "the server is shutting down the connection");

@@ -83,7 +83,7 @@ public final class Watcher implements AutoCloseable {
         }
     }
 
-    /** Remembers where to continue after the loss of the connection. */
+    /** Records the revision at which to resume after the loss of the connection. */
     private void advance(WatchResponse response) {
         int count = response.events().size();
         if (count > 0) {

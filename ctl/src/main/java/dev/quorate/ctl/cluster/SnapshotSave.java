@@ -34,7 +34,7 @@ import org.apiguardian.api.API;
 /**
  * {@code snapshot save}: downloads a snapshot.
  *
- * <p>The file appears under its name only when it is complete and durable, and when the hash behind its content is
+ * <p>The file appears under its name only when it is complete and durable, and when the hash after its content is
  * correct.
  */
 @API(status = API.Status.INTERNAL)

@@ -8,8 +8,8 @@ import org.apiguardian.api.API;
 /**
  * Strings with one character per byte.
  *
- * <p>Arguments and lines of input are keys and values, thus any bytes, but are parsed like text. In this form no byte
- * is lost, whatever the locale. Such strings are called raw.
+ * <p>Arguments and input lines contain keys and values, which may be any bytes, but they are parsed like text. In this
+ * form no byte is lost, whatever the locale. Such strings are called raw.
  */
 @API(status = API.Status.INTERNAL)
 public final class ByteText {

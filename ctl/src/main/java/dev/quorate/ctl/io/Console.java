@@ -58,7 +58,7 @@ public record Console(
     }
 
     /**
-     * Reads a line of standard input. Reads no byte behind it.
+     * Reads a line of standard input. Does not read beyond the line.
      *
      * @return the line without its end, one character per byte; null if the input ends before the end of the line
      */

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 /**
  * Buffered output of text and bytes. Text is written in UTF-8 whatever the locale, and bytes are written unchanged.
  *
- * <p>Thread-safe. All methods throw {@link UncheckedIOException} when the reader of the stream has gone.
+ * <p>Thread-safe. All methods throw {@link UncheckedIOException} when the stream was closed by its reader.
  */
 @API(status = API.Status.INTERNAL)
 public final class Output {

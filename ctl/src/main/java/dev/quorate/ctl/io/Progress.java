@@ -19,7 +19,7 @@ public final class Progress {
     private boolean shown;
 
     /**
-     * Creates the progress. Nothing is shown before work has taken a moment.
+     * Creates the progress. Nothing is shown for work that finishes quickly.
      *
      * @param console streams
      * @param name name of the work
@@ -32,7 +32,7 @@ public final class Progress {
     }
 
     /**
-     * Shows the progress, unless it was shown a moment ago.
+     * Shows the progress, at a limited rate.
      *
      * @param done finished part, in any unit
      * @param total size of the whole, in the same unit; 0 if it is unknown

@@ -100,7 +100,7 @@ final class GetCommand {
             default ->
                 throw new ExitException(ExitException.BAD_FEATURE, "bad sort target " + arguments.text("sort-by"));
         };
-        // The keys are sorted already, so the server needs no order for them.
+        // The keys are sorted already, so the request needs no sort order.
         builder.sort(target, target == SortTarget.KEY && order == SortOrder.ASCEND ? SortOrder.NONE : order);
     }
 

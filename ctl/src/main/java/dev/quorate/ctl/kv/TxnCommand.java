@@ -59,7 +59,7 @@ final class TxnCommand {
         }
         List<RequestOp> success = requests(console, prompts ? "success requests (get, put, del):" : "");
         List<RequestOp> failure = requests(console, prompts ? "failure requests (get, put, del):" : "");
-        KvCalls kv = new KvCalls(client.within(session.commandDeadline())); // without the time for typing
+        KvCalls kv = new KvCalls(client.within(session.commandDeadline())); // excludes the time for the input
         session.display().show(KvReports.of(kv.txn(new TxnRequest(compares, success, failure))));
     }
 

@@ -26,7 +26,7 @@ public final class LeaseCommands {
     private LeaseCommands() {}
 
     /**
-     * Creates the command with all commands below it.
+     * Creates the command with its subcommands.
      *
      * @return the command
      */

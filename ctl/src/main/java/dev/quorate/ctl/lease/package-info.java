@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The commands below {@code lease}.
+ * The subcommands of {@code lease}.
  *
  * <p>Starting point: {@link dev.quorate.ctl.lease.LeaseCommands}.
  *

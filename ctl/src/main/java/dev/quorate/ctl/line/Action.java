@@ -5,7 +5,7 @@ import dev.quorate.ctl.io.Console;
 import java.io.IOException;
 import org.apiguardian.api.API;
 
-/** Code of a command. */
+/** Implementation of a command. */
 @FunctionalInterface
 @API(status = API.Status.INTERNAL)
 public interface Action {

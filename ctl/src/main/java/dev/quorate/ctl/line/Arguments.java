@@ -26,7 +26,7 @@ public final class Arguments {
     /**
      * @param flags all flags of the command
      * @param values raw values of the flags that are set
-     * @param words raw arguments that are no flags
+     * @param words raw arguments that are not flags
      * @param wordsBeforeDashes number of words before {@code --}; -1 if there is none
      */
     Arguments(Map<String, Flag> flags, Map<String, String> values, List<String> words, int wordsBeforeDashes) {
@@ -131,7 +131,7 @@ public final class Arguments {
     /**
      * Returns the number of arguments.
      *
-     * @return number of words that are no flags
+     * @return number of words that are not flags
      */
     public int count() {
         return words.size();

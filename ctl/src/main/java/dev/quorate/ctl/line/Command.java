@@ -93,7 +93,7 @@ public final class Command {
     }
 
     /**
-     * Adds flags that all commands below have, too.
+     * Adds flags that all subcommands inherit.
      *
      * @param more the flags
      * @return this
@@ -104,7 +104,7 @@ public final class Command {
     }
 
     /**
-     * Sets the code of the command.
+     * Sets the implementation of the command.
      *
      * @param code the code
      * @return this
@@ -115,7 +115,7 @@ public final class Command {
     }
 
     /**
-     * Adds commands below this one.
+     * Adds subcommands.
      *
      * @param more the commands
      * @return this
@@ -125,7 +125,7 @@ public final class Command {
     }
 
     /**
-     * Adds commands below this one.
+     * Adds subcommands.
      *
      * @param more the commands
      * @return this
@@ -141,7 +141,7 @@ public final class Command {
     /**
      * Parses words that do not come from the command line of the process.
      *
-     * @param words raw words behind the name of the command
+     * @param words raw words after the name of the command
      * @return flags and arguments
      * @throws UsageException if a flag is unknown or has an invalid value
      */
@@ -192,7 +192,7 @@ public final class Command {
         return children;
     }
 
-    /** Returns the visible commands below, by name. */
+    /** Returns the visible subcommands by name. */
     List<Command> shownChildren() {
         return children.stream()
                 .filter(child -> !child.hidden)
@@ -214,7 +214,7 @@ public final class Command {
         return local;
     }
 
-    /** Returns the flags of the commands above that the help shows. */
+    /** Returns the inherited flags that the help shows. */
     Map<String, Flag> shownInheritedFlags() {
         Map<String, Flag> inherited = new TreeMap<>();
         for (Command above = parent; above != null; above = above.parent) {
@@ -244,7 +244,7 @@ public final class Command {
         return all;
     }
 
-    /** Finds a command below by its name or by a unique prefix of it. */
+    /** Finds a subcommand by its name or by a unique prefix of it. */
     @Nullable
     Command child(String word) {
         Command found = null;

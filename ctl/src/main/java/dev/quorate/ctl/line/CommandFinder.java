@@ -8,7 +8,8 @@ import java.util.Map;
 /**
  * Finds the command that a command line names, wherever flags stand.
  *
- * <p>Before the command is known, so are its flags: as in cobra, the word behind an unknown flag counts as its value.
+ * <p>The flags of a command are unknown until the command is found. As in cobra, the word after an unknown flag counts
+ * as its value.
  *
  * @param command the command; its parent if the name is unknown
  * @param rest the command line without the names of the commands

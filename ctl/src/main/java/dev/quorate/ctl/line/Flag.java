@@ -30,7 +30,7 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
         UINT("uint"),
         /** Duration with a unit. */
         DURATION("duration"),
-        /** Texts with commas between them; the flag may be repeated. */
+        /** Comma-separated strings; the flag may be repeated. */
         STRINGS("strings");
 
         private final String shown;
@@ -135,7 +135,7 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     }
 
     /**
-     * Returns a copy that the command needs.
+     * Returns a copy that is required.
      *
      * @return the copy
      */

@@ -38,7 +38,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
      * Parses a command line.
      *
      * @param flags flags by name
-     * @param line raw words behind the name of the command
+     * @param line raw words after the name of the command
      * @throws UsageException if a flag is unknown or has an invalid value
      */
     static Arguments parse(Map<String, Flag> flags, List<String> line) {
@@ -126,7 +126,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
         words.add(word);
     }
 
-    /** Reads two dashes that begin no flag of the command: the end of the flags, or a mistake. */
+    /** Handles a word that starts with two dashes and matches no flag: the end of the flags, or an unknown flag. */
     private void readDashes(Stack<String> rest, String separator) {
         if (!separator.equals(" ")) {
             String name = ByteText.decode(separator + rest.pop());
@@ -155,7 +155,9 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
     }
 
     private static String message(ParameterException e, List<String> line) {
-        if (e instanceof UnmatchedArgumentException unmatched) { // a letter behind a known one
+        if (e
+                instanceof
+                UnmatchedArgumentException unmatched) { // a short flag that follows a known one in the same word
             return unknownLetter(unmatched.getUnmatched().get(0).split(" \\(while processing", 2)[0]);
         }
         if (e instanceof MissingParameterException) {

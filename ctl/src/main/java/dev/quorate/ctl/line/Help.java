@@ -28,7 +28,7 @@ public final class Help {
         }
     }
 
-    /** Writes how a command is called. */
+    /** Writes the usage of a command. */
     static void writeUsage(Command command, Output out) {
         out.println("Usage:");
         List<Command> children = command.shownChildren();

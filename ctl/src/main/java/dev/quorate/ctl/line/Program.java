@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
 
-/** Runs a command line. Errors go to standard error, behind the word {@code Error}. Thread-safe. */
+/** Runs a command line. Errors go to standard error, with the prefix {@code Error}. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class Program {
     private static final int SUGGESTION_DISTANCE_MAX = 2;
@@ -142,7 +142,7 @@ public final class Program {
         return names.isEmpty() ? "" : "\n\nDid you mean this?\n" + names;
     }
 
-    /** Returns the number of letters to insert, delete or replace. */
+    /** Returns the edit distance between two words. */
     private static int distance(String first, String second) {
         int[] previous = new int[second.length() + 1];
         for (int j = 0; j <= second.length(); j++) {

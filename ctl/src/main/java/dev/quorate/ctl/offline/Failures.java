@@ -13,20 +13,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Failures of work on files as exit codes. */
+/** Converts failures of file operations to exit codes. */
 final class Failures {
     private Failures() {}
 
-    /** Work on files. */
+    /** Operation on files. */
     interface Work {
         void run() throws IOException;
     }
 
-    /** Runs work. Puts the message of a failure between two texts. */
+    /** Runs an operation. Adds a prefix and a suffix to the message of a failure. */
     static void report(String before, String after, Work work) throws IOException {
         try {
             work.run();
-        } catch (EtcdException e) { // its text is that of a server
+        } catch (EtcdException e) { // keeps the text that a server would send
             throw new ExitException(
                     ExitException.FAILED, before + ErrorText.of(e).replaceFirst("^etcdserver: ", "") + after);
         } catch (IllegalArgumentException

@@ -25,7 +25,7 @@ public final class OfflineCommands {
     }
 
     /**
-     * Creates the commands below {@code snapshot}.
+     * Creates the subcommands of {@code snapshot}.
      *
      * @return the commands
      */
@@ -36,7 +36,7 @@ public final class OfflineCommands {
     /**
      * Creates the commands for the storage of stopped members.
      *
-     * @return the command with all commands below it
+     * @return the command with its subcommands
      */
     public static Command storage() {
         return StorageCommands.create();

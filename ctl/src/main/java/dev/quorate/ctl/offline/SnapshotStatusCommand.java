@@ -11,7 +11,7 @@ import dev.quorate.server.offline.SnapshotStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** {@code snapshot status}: prints the content of a snapshot file in figures. */
+/** {@code snapshot status}: prints hash, revision, key count and size of a snapshot file. */
 final class SnapshotStatusCommand {
     private SnapshotStatusCommand() {}
 

@@ -11,7 +11,7 @@ public final class FileReports {
     private FileReports() {}
 
     /**
-     * Content of a snapshot file in figures.
+     * Statistics of a snapshot file.
      *
      * @param hash checksum
      * @param revision last revision

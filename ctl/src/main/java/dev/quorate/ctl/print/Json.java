@@ -74,7 +74,7 @@ public final class Json {
     }
 
     /**
-     * Ends a line, so that no comma stands in front of the next value.
+     * Ends a line, so that no comma precedes the next value.
      *
      * @return this
      */

@@ -4,7 +4,7 @@ package dev.quorate.ctl.recipe;
 import dev.quorate.ctl.io.ExitException;
 import java.util.concurrent.CountDownLatch;
 
-/** End of a command that holds something: by a signal, or because its lease has expired. */
+/** Event that ends {@code lock} or {@code elect}: a signal, or the expiry of the lease. */
 final class Ending {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean expired;

@@ -92,7 +92,7 @@ final class KeyQueue {
         while (true) {
             WatchResponse response = events.next();
             if (response.canceled()) {
-                return; // the revision is compacted; the caller looks again
+                return; // the revision is compacted; the caller reads the keys again
             }
             for (Event event : response.events()) {
                 if (event.type() == EventType.DELETE) {

@@ -77,7 +77,7 @@ final class LeaderObserver implements AutoCloseable {
                     if (!leader || event.type() == EventType.DELETE) {
                         return;
                     }
-                    show(response.header(), event.kv()); // a new proposal of the same leader
+                    show(response.header(), event.kv()); // the same leader has proclaimed a new value
                 }
             }
         }

@@ -42,7 +42,7 @@ final class LeaseKeeper {
                 response = renewals.after(response);
             }
         } catch (EtcdException e) {
-            // The server refuses the lease, thus it is lost like one that has expired.
+            // The server refuses the renewal, so the lease is treated as expired.
             return;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -113,7 +113,7 @@ public final class Session {
     }
 
     /**
-     * Creates a client for a command with many calls. Each call has the time limit of the command for itself.
+     * Creates a client for a command with many calls. The time limit of the command applies to each call separately.
      *
      * @return provides access to the keys for the next call
      * @throws ExitException if a certificate cannot be read or the authentication fails

@@ -107,7 +107,7 @@ public final class Quoted {
      *
      * @param raw one character per byte
      * @param start index of the opening quote
-     * @return the content, also as a raw string, and the index behind the closing quote
+     * @return the content, also as a raw string, and the index after the closing quote
      * @throws IllegalArgumentException if there is no complete string or an escape is invalid
      */
     public static Unquoted read(String raw, int start) {
@@ -177,7 +177,7 @@ public final class Quoted {
      * Content of a string that was in quotes.
      *
      * @param raw the content, one character per byte
-     * @param end index behind the closing quote
+     * @param end index after the closing quote
      */
     public record Unquoted(String raw, int end) {}
 }

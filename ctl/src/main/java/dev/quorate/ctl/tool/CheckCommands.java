@@ -34,7 +34,7 @@ final class CheckCommands {
     private static final String MEMORY = "process_resident_memory_bytes";
 
     /**
-     * Size of a check.
+     * Workload of a check.
      *
      * @param clients number of clients
      * @param perSecond writes per second of the performance check
@@ -96,7 +96,7 @@ final class CheckCommands {
         return clients;
     }
 
-    /** Checks that the prefix has no keys. {@code quote} stands around the command in the message. */
+    /** Checks that the prefix has no keys. {@code quote} encloses the command in the message. */
     private static KeyRange unusedKeys(Arguments arguments, Client client, String quote) {
         KeyRange keys = KeyRange.prefix(arguments.bytes("prefix"));
         RangeRequest first = RangeRequest.builder(keys).limit(1).build();

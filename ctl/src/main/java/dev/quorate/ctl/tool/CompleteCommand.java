@@ -60,7 +60,7 @@ public final class CompleteCommand {
      * @param line raw words
      * @param defaults raw values of flags that the line does not set, by name
      * @param console streams and environment
-     * @return lines with a word, a tabulator and a description
+     * @return lines with a word, a tab and a description
      */
     public static List<String> proposals(
             Command root, List<String> line, Map<String, String> defaults, Console console) {

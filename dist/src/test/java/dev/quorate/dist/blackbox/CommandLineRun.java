@@ -47,9 +47,7 @@ final class CommandLineRun {
         this.masks = new Masks(endpoint);
     }
 
-    /**
-     * Returns standard output, the line of the error and the exit code, with masks for what differs between servers.
-     */
+    /** Returns standard output, the line of the error and the exit code, with server-specific values masked. */
     String run(CommandLine line) throws IOException, InterruptedException {
         List<String> arguments = line.arguments().stream().map(this::replace).toList();
         Map<String, String> environment = new HashMap<>(line.environment());

@@ -63,7 +63,7 @@ class GatewayIT {
             return new Server(ServerProcess.start(program, folder, List.of("--bcrypt-cost=4")), new HashMap<>());
         }
 
-        /** Returns status, headers and body of a response, without what differs between clusters. */
+        /** Returns status, headers and body of a response, without the values that differ between clusters. */
         List<String> send(String line) throws IOException, InterruptedException {
             Matcher parts = LINE.matcher(line);
             assertThat(parts.matches()).as(line).isTrue();

@@ -141,7 +141,7 @@ final class WriteLoad implements AutoCloseable {
         }
     }
 
-    /** Interrupts the writes and checks that every member holds what the acknowledged writes have left. */
+    /** Interrupts the writes and checks that every member holds the result of the acknowledged writes. */
     void check() {
         pause.writeLock().lock();
         try {

@@ -12,9 +12,9 @@ import dev.quorate.wire.etcdserverpb.RangeResponse;
 import java.util.BitSet;
 
 /**
- * Writes of one client and the keys that they leave. Almost every write puts a new key, so that a read finds each lost
- * write. Each hundredth key is deleted later, and each hundred writes grant a lease for five keys and revoke it. Every
- * write can be repeated. Confined to one thread at a time.
+ * Writes of one client and the resulting keys. Almost every write puts a new key, so that a read finds each lost write.
+ * Each hundredth key is deleted later, and each hundred writes grant a lease for five keys and revoke it. Every write
+ * can be repeated. Confined to one thread at a time.
  */
 final class WriteSequence {
     private static final int PERIOD = 100;
@@ -87,7 +87,7 @@ final class WriteSequence {
                 .build();
     }
 
-    /** Checks that a member holds exactly the keys that the acknowledged writes have left. */
+    /** Checks that a member holds exactly the keys that result from the acknowledged writes. */
     void check(RangeResponse response, String member) {
         BitSet found = new BitSet();
         response.getKvsList().forEach(entry -> {

@@ -96,7 +96,7 @@ final class Client {
 
     /**
      * Sends a few requests while no other client is active and reads a key after each. An acknowledged write must be
-     * visible at once, without a later write that makes it so.
+     * visible at once, even if no later write follows.
      */
     void runAlone(int requests) {
         for (int i = 0; i < requests && connection.isOpen(); i++) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** Steps of several users, with and without permissions, while users, roles and permissions change. */
 final class AuthSteps implements Supplier<Step> {
-    /** Steps between two repairs. Between them, random changes may lock all users out. */
+    /** Number of steps between two resets of the user root. In between, random changes may lock all users out. */
     private static final int REPAIR_STEPS = 150;
 
     private static final int RESTART_STEPS = 1000;

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/** Clients that each send a request as soon as the one before was answered. Thread-safe. */
+/** Clients that each send a request as soon as their previous one was answered. Thread-safe. */
 final class ClosedLoop {
     private final int clients;
     private final IntFunction<PendingCall> request;

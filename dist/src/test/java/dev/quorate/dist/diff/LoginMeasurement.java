@@ -83,7 +83,7 @@ final class LoginMeasurement {
         }
     }
 
-    /** Measures puts of one connection while others send wrong passwords, each another one. */
+    /** Measures puts of one connection while other connections send wrong passwords, all different. */
     private void attack(String name, ServerProcess server, Connection connection, String token) {
         List<Connection> attackers = new ArrayList<>();
         for (int i = 0; i < ATTACKERS; i++) {

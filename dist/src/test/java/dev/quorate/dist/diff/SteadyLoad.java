@@ -13,11 +13,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 /**
- * Requests at a constant rate, whether the ones before were answered or not. The time of a request begins when it is
- * due, so that a server that stalls is not measured by fewer requests. Thread-safe.
+ * Requests at a constant rate, whether or not earlier ones were answered. Latency counts from the time at which a
+ * request is due, which avoids coordinated omission. Thread-safe.
  */
 final class SteadyLoad {
-    /** Bounds the memory that a server needs which cannot keep up. */
+    /** Bounds the memory of a server that cannot keep up. */
     private static final int IN_FLIGHT_MAX = 100_000;
 
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);

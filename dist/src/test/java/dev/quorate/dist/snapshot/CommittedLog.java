@@ -78,7 +78,7 @@ final class CommittedLog {
     }
 
     /**
-     * Adds random changes. A new term begins now and then.
+     * Adds random changes. A new term begins periodically.
      *
      * @param count number of changes
      */

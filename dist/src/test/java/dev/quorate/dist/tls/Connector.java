@@ -3,7 +3,7 @@ package dev.quorate.dist.tls;
 
 import java.io.IOException;
 
-/** Connects to a port in a certain way. */
+/** Client that connects to a port with specific TLS settings. */
 interface Connector {
     /**
      * Sends a request.

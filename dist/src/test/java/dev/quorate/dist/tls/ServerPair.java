@@ -17,15 +17,15 @@ import java.util.Map;
 /** A server of etcd and one of Quorate with the same flags. */
 final class ServerPair implements AutoCloseable {
     /**
-     * A way to connect.
+     * Test case: a client and the expected results.
      *
-     * @param name its special property
+     * @param name description of the case
      * @param client whether the client port should serve it
      * @param peer whether the peer port should serve it
      * @param connector connects
      */
     record Line(String name, boolean client, boolean peer, Connector connector) {
-        /** Creates a line for connections that both ports should treat in the same way. */
+        /** Creates a case for connections that both ports should treat in the same way. */
         static Line both(String name, boolean served, Connector connector) {
             return new Line(name, served, served, connector);
         }
@@ -83,7 +83,7 @@ final class ServerPair implements AutoCloseable {
         return new Member(ServerProcess.spawn(new ProcessBuilder(command), work, client), peer);
     }
 
-    /** Connects to all ports in all ways, and compares the results of both servers with the expected ones. */
+    /** Runs all cases against all ports, and compares the results of both servers with the expected ones. */
     void check(List<Line> lines) throws IOException {
         Map<String, String> expected = new LinkedHashMap<>();
         Map<String, String> fromEtcd = new LinkedHashMap<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that connect to a TLS port and send nothing. They must not lock out others. */
 class SilentConnectionsIT {
-    /** More than a server keeps. */
+    /** Exceeds the server's limit of silent connections. */
     private static final int CONNECTIONS = 4_300;
 
     private static final int TIMEOUT_MILLIS = 60_000;

@@ -117,7 +117,7 @@ class DiscoveryIT {
         }
     }
 
-    /** The service accepts whole URLs in requests, so it can stand for the proxy, too. */
+    /** The service accepts whole URLs in requests, so it can act as the proxy, too. */
     @Test
     void reachesServiceThroughProxy() throws IOException, InterruptedException {
         String url = newRegistry(1).replace(service.endpoint(), "discovery.invalid");

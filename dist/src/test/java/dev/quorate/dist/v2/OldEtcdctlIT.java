@@ -145,7 +145,7 @@ class OldEtcdctlIT {
         command.add("echo $ETCD_WATCH_ACTION $ETCD_WATCH_KEY $ETCD_WATCH_VALUE >> " + events);
         Process watching = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
-            // The watch has no sign of being ready, so the first event is repeated until it arrives.
+            // The client does not report when the watch is ready, so the first event is repeated until it arrives.
             Conditions.await("first event", () -> {
                 quorate.send("PUT /v2/keys/watched/first value=1").join();
                 return read(events).contains("set /watched/first 1");

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Directory of a {@link Listing}. Used by one thread after the other. */
+/** Directory of a {@link Listing}. Not thread-safe, but may be passed between threads. */
 final class Branch {
     private final NodePath path;
     private final SortedMap<String, KeyValue> files = new TreeMap<>();

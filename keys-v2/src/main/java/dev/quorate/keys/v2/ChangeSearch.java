@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the changes of several key ranges in the order of their revisions.
  *
  * <p>Each range has a watcher of its own, and a watcher that reads from history can be behind another one. So a change
- * is returned only after a progress notification, which says that all watchers have passed its revision. Usually it
+ * is returned only after a progress notification, which confirms that all watchers have passed its revision. Usually it
  * comes at once.
  *
  * <p>Thread-safe; the caller requests one change at a time.
@@ -43,7 +43,7 @@ final class ChangeSearch implements AutoCloseable {
     private boolean runAgain;
     private boolean closed;
 
-    // Used by one run after the other.
+    // Used by one run at a time.
     private final TreeMap<Long, List<Event>> found = new TreeMap<>();
     private long nextRevision;
     private long completeRevision;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * transaction as the write, always under the same key. A watcher that receives a change reads the entry of its
  * revision.
  *
- * @param action kind of the event; null for a refresh, which is no event
+ * @param action kind of the event; null for a refresh, which causes no event
  * @param path the changed node
  * @param directory whether it is a directory
  */

@@ -5,8 +5,8 @@ import dev.quorate.api.model.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File and directory at one path. v3 clients can store both {@code /a} and {@code /a/b}; then there are a file and a
- * directory with the same path.
+ * File and directory with the same path, one level of the tree. v3 clients can store both {@code /a} and {@code /a/b};
+ * then there are a file and a directory with the same path.
  *
  * @param path the path
  * @param file the file; null if there is none

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 
 /**
  * Reads the children of a directory at one revision. Hidden nodes are left out. Without recursion, it skips the content
- * of subdirectories. Used by one thread after the other.
+ * of subdirectories. Not thread-safe, but may be passed between threads.
  */
 final class Listing {
-    /** Part of the heap that the keys and values of one response may take. */
+    /** Fraction of the heap that the keys and values of one response may take. */
     private static final int HEAP_PART = 8;
 
     private final Kv kv;

@@ -30,7 +30,7 @@ public final class NodeWatch implements AutoCloseable {
      * @param recursive whether to report the nodes below it
      */
     record Scope(NodePath path, boolean recursive) {
-        /** Returns whether a change is reported. The deletion of a directory is one of all nodes in it. */
+        /** Returns whether a change is reported. The deletion of a directory counts as a change of all nodes in it. */
         boolean includes(Action action, NodePath changed, boolean directory) {
             return changed.equals(path)
                     || (recursive && changed.isBelow(path) && !changed.isHiddenFrom(path))

@@ -43,7 +43,7 @@ final class Nodes {
         return replaced <= file.modRevision() ? Math.max(file.createRevision(), replaced) : file.createRevision();
     }
 
-    /** Returns a directory. Both its indexes are that of its creation, whatever has changed in it since. */
+    /** Returns a directory. Its modified index equals its created index, even if its content has changed. */
     static Node directory(NodePath path, @Nullable KeyValue marker, long createdIndex, List<Node> children) {
         DirectoryTtl ttl = DirectoryTtl.of(marker);
         return new Node(

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a range page by page. Used by one thread after the other. */
+/** Reads a range page by page. Not thread-safe, but may be passed between threads. */
 final class Pages {
     /** Continue after the last key of the page. */
     static final Bytes NEXT = Bytes.EMPTY;
@@ -77,7 +77,7 @@ final class Pages {
                         ? page.kvs().get(page.kvs().size() - 1).key().concat(KeyRange.FROM_KEY)
                         : next;
             }
-        } catch (RuntimeException e) { // the future of the page would keep it
+        } catch (RuntimeException e) { // otherwise the future of the page would swallow the exception
             result.completeExceptionally(e);
         }
     }

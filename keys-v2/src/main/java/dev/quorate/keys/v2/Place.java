@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path and the directories above it, at one revision.
+ * State of a path and of its ancestor directories at one revision.
  *
  * @param revision the revision
  * @param above directories above, from the top, without the root

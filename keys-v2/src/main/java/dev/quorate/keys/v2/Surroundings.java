@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Effect of the directories above a node on a write. The first attempt of a write expects that none is a file and none
- * has a TTL, so it needs no read before. If that is wrong, the next attempt expects what a {@link Place} has shown.
+ * Conditions and operations that the ancestor directories of a node add to a write. The first attempt of a write
+ * expects that none is a file and none has a TTL, so it needs no prior read. If that is wrong, the next attempt expects
+ * what a {@link Place} has shown.
  *
  * @param conditions comparisons that fail if the expectation is wrong
  * @param parents operations that create the directories above

@@ -6,8 +6,8 @@ import dev.quorate.api.model.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Change of a node in one transaction. If the store is not as the transaction requires, {@link #next} explains why, or
- * returns the write for what is really there.
+ * Change of a node in one transaction. If the conditions of the transaction fail, {@link #next} throws the reason or
+ * returns a write for the actual state.
  */
 interface Write {
     /** Returns the changed node. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server keeps 1000 events. If the copy falls behind, it lists all files again and stores the differences. The
  * target holds the position of the copy, so that another process can continue it. After {@link #stop}, the copy lists
- * the files a last time; what was written before is then complete.
+ * the files a last time; it then contains all earlier writes.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class LiveCopy {

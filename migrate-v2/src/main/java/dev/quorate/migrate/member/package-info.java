@@ -4,7 +4,7 @@
  *
  * <p>Starting point: {@link dev.quorate.migrate.member.V2Member}.
  *
- * <p>Reads the newest snapshot and replays the Raft log behind it. Modifies no file. Damage is an error that names the
+ * <p>Reads the newest snapshot and replays the Raft log after it. Modifies no file. Damage is an error that names the
  * file and the offset: a member that starts again may repair the end of its log with the help of other members, but a
  * conversion would lose data.
  *

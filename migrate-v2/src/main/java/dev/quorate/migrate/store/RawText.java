@@ -54,7 +54,7 @@ public final class RawText {
     }
 
     /**
-     * Replaces each byte that is no part of a valid UTF-8 sequence by U+FFFD. etcd does this to all v2 data that it
+     * Replaces each byte that is not part of a valid UTF-8 sequence by U+FFFD. etcd does this to all v2 data that it
      * writes as JSON: in responses, in snapshots, and when its {@code etcdctl migrate} copies them.
      *
      * @param bytes the bytes

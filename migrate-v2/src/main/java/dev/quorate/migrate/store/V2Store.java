@@ -27,7 +27,7 @@ public final class V2Store {
     /** Directories that no request can change or delete. */
     private static final Set<String> READ_ONLY = Set.of("/", "/0", KEYS);
 
-    /** Earlier expiry times of new nodes count as none. Source: {@code minExpireTime}, 2000-01-01. */
+    /** A new node with an earlier expiry time does not expire. Source: {@code minExpireTime}, 2000-01-01. */
     private static final long EXPIRY_NANOS_MIN = 946_684_800_000_000_000L;
 
     private static final Comparator<V2Node> BY_EXPIRY =
@@ -167,7 +167,7 @@ public final class V2Store {
             if (child == null) {
                 child = parent.add(name, new V2Node.State(next, next, 0, Bytes.EMPTY, true));
             } else if (!child.isDirectory()) {
-                return false; // no directory was created, since those above a file exist
+                return false; // no directory was created, since all ancestors of a file exist
             }
             parent = child;
         }

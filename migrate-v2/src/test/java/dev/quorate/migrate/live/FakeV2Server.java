@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Answers the requests of a live copy like etcd. Forgets events on request. */
+/** Answers the requests of a live copy like etcd. Can drop its event history. */
 final class FakeV2Server implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService executor = Executors.newCachedThreadPool();
@@ -55,7 +55,9 @@ final class FakeV2Server implements AutoCloseable {
         notifyAll();
     }
 
-    /** Changes files, then forgets all events before a client can see them, as if many others had followed. */
+    /**
+     * Changes files, then drops all events before a client can see them, as if many later events had displaced them.
+     */
     synchronized void forget(Runnable changes) {
         changes.run();
         cleared = index;

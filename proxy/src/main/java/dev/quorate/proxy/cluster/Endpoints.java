@@ -57,7 +57,7 @@ final class Endpoints {
         });
     }
 
-    /** Returns the connection for the next call. If none is established, the call waits for one that is being made. */
+    /** Returns the connection for the next call. If none is established, the call waits for a pending connection. */
     ManagedChannel next() {
         List<ManagedChannel> all = List.copyOf(channels.values());
         int start = turn.getAndIncrement();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** The members of a cluster over gRPC. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class GrpcUpstream implements Upstream, AutoCloseable {
-    /** Lease renewals of so many tokens have a stream of their own; the one that was unused for longest is closed. */
+    /** Maximum number of renewal streams, one per token. Beyond it, the least recently used stream is closed. */
     private static final int RENEWALS_MAX = 1000;
 
     private final ConnectionSettings settings;
@@ -43,7 +43,7 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
     }
 
     /**
-     * Prepares the connections. They are made by the first calls.
+     * Creates the channels, which connect on first use.
      *
      * @param urls endpoints of the members, with or without a scheme; at least one
      * @param settings settings of the connections

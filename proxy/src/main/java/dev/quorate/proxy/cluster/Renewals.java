@@ -90,8 +90,8 @@ final class Renewals {
         }
 
         /**
-         * A member ends the stream with the error of the request that it was serving, which is the oldest one. The
-         * renewals behind it are sent again, unless the member itself has failed.
+         * A member ends the stream with the error of the request that it was serving, which is the oldest one. Later
+         * renewals are sent again, unless the member itself has failed.
          */
         @Override
         public void onClose(Status status, Metadata trailers) {

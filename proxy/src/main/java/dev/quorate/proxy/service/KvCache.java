@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Responses to reads, for later serializable reads. A write through the proxy removes the responses that contain its
- * keys; the proxy does not see other writes. The range that was unused for longest is dropped first. Thread-safe.
+ * keys; the proxy does not see other writes. The least recently used range is evicted first. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/cache/store.go}.
  */
@@ -30,7 +30,7 @@ final class KvCache {
 
     private final long bytesMax;
     private final Map<KeyRange, Map<RangeRequest, RangeResponse>> responses = new LinkedHashMap<>(16, 0.75f, true);
-    private final Set<KeyRange> ranges = new HashSet<>(); // those keys of responses that are no single keys
+    private final Set<KeyRange> ranges = new HashSet<>(); // cached key ranges, without single keys
     private int count;
     private long bytes;
     private long compactRevision;

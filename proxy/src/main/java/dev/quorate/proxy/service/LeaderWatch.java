@@ -54,7 +54,7 @@ final class LeaderWatch implements Upstream.Responses {
         lost = false;
     }
 
-    /** A single failed connection may be that of one member. */
+    /** One failed connection may only mean that one member is down. */
     @Override
     public void onEnd(Throwable cause) {
         failures++;

@@ -46,7 +46,7 @@ record LeasingKv(Leasing leasing, Kv kv, boolean readsCached) implements Kv {
         return new RangeResponse(value.header(), select(request, value.kvs()), false, value.count());
     }
 
-    /** Returns whether a request reads the current value of one key that is no claim itself. */
+    /** Returns whether a request reads the current value of one key that is not itself a claim. */
     private boolean isClaimable(RangeRequest request) {
         Bytes key = request.range().key();
         return !key.isEmpty()

@@ -118,7 +118,7 @@ final class LeasingSession implements Upstream.Responses {
         return kv.txn(txn)
                 .thenApply(response -> handleClaim(key, slot, response))
                 .exceptionallyCompose(
-                        failure -> { // for example without space, where reads are still served
+                        failure -> { // for example during a NOSPACE alarm, when reads are still served
                             cache.drop(key);
                             return kv.range(read);
                         })

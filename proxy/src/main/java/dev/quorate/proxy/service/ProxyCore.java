@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Services of a proxy for one caller. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class ProxyCore implements ProxyServices {
-    /** Part of the heap for cached responses. */
+    /** Fraction of the heap for cached responses. */
     private static final int CACHE_SHARE = 8;
 
     private static final int WATCH_SECONDS_MAX = 3;

@@ -42,7 +42,7 @@ final class ProxyMetrics {
         misses.incrementAndGet();
     }
 
-    /** Called for each response that several watchers have received, with the number of watchers but one. */
+    /** Called for each response that several watchers have received, with the number of watchers minus one. */
     void shared(int watchers) {
         sharedEvents.add(watchers);
     }

@@ -37,7 +37,7 @@ final class Registry {
      *
      * @param upstream the members
      * @param timer renews the lease
-     * @param prefix prefix of the keys, without the slash behind it
+     * @param prefix prefix of the keys, without a trailing slash
      * @param self entry of this proxy
      */
     Registry(Upstream upstream, Timer timer, String prefix, Registration self) {

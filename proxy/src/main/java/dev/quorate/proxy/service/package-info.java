@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Services of the gRPC proxy: reads from a cache, and one watcher at the members for equal watchers of clients.
+ * Services of the gRPC proxy: reads from a cache, and coalescing of equal client watchers into one watcher at a member.
  *
  * <p>Starting points: {@link dev.quorate.proxy.service.ProxyCore}, {@link dev.quorate.proxy.service.Upstream}.
  *

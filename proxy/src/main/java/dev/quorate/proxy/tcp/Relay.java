@@ -54,7 +54,7 @@ final class Relay extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A failed connection is an expected event: the other side sees it closed. */
+    /** A failed connection is expected. The other connection is closed too. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         context.close();

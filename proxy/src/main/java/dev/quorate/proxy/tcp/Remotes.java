@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: RFC 2782; etcd v3.7.1, {@code server/proxy/tcpproxy/userspace.go}.
  */
 final class Remotes {
-    /** One of so many connections uses an endpoint without a weight if others have one. */
+    /** If some endpoints have a weight, one in this many connections uses an endpoint without a weight. */
     private static final int UNWEIGHTED_SHARE = 100;
 
     private final List<Remote> all;

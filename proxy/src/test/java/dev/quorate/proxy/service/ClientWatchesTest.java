@@ -59,7 +59,7 @@ class ClientWatchesTest {
         member.watches.get(0).put(15);
         member.watches.get(0).put(21);
         assertThat(received(one)).containsExactly(15L, 21L);
-        assertThat(received(two)).containsExactly(21L); // the change before it was created is no news
+        assertThat(received(two)).containsExactly(21L); // a change before the creation of the watcher is not reported
         one.close();
         assertThat(member.open()).hasSize(1);
         two.close();

@@ -4,7 +4,7 @@ package dev.quorate.proxy.service;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Timer that runs a task when the test says so. */
+/** Timer that runs a task only when the test triggers it. */
 final class FakeTimer implements Timer {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 

@@ -89,8 +89,8 @@ final class Membership {
             return false;
         }
         if (state.role() != Role.FOLLOWER) {
-            // Cannot happen, since a snapshot of this term makes its receiver a follower first. To begin a term without
-            // a leader is safer than to replace the log of a leader.
+            // Cannot happen, since a snapshot of this term makes its receiver a follower first. Starting a new term as
+            // a follower is safer than replacing the log of a leader.
             roles.becomeFollower(state.term() + 1, Message.NOBODY);
             return false;
         }

@@ -137,9 +137,9 @@ final class DiskFiles implements LogFiles {
     }
 
     /**
-     * Returns whether direct I/O works with blocks of {@link #ALIGNMENT} bytes, by reading one. It is not enough to
-     * open the file: the JDK rejects blocks that are smaller than those of the file system (1 MiB on NFS), and so may
-     * the kernel.
+     * Returns whether direct I/O works with blocks of {@link #ALIGNMENT} bytes. Reads one block to find out. It is not
+     * enough to open the file: the JDK rejects blocks that are smaller than those of the file system (1 MiB on NFS),
+     * and so may the kernel.
      */
     private boolean supportsDirect(Path path) {
         ByteBuffer block = ByteBuffer.allocateDirect(2 * ALIGNMENT).alignedSlice(ALIGNMENT);

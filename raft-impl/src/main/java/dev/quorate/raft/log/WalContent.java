@@ -37,8 +37,8 @@ public record WalContent(
     }
 
     /**
-     * Checks that the log is that of a member that was stopped in order. A member that starts again accepts a log that
-     * a crash has cut off, because the other members have the rest. A reader that converts the log has only this one.
+     * Checks that the member was shut down cleanly. A restarting member accepts a torn log, because other members have
+     * the missing entries. A conversion has no other source for them.
      *
      * @throws WalDamagedException if the last write is incomplete, or if entries are missing or out of order
      */

@@ -86,7 +86,7 @@ final class LeaderStallDetector {
             updateStalledWorkers();
         }
         leadingTicks = core.role() == Role.LEADER ? leadingTicks + 1 : 0;
-        // A new leader gets the whole limit: an entry that takes long is applied by all members at the same time.
+        // The limit restarts for a new leader, because a slow entry delays all members at the same time.
         if ((log.isStalled() && leadingTicks >= log.limitTicks)
                 || (apply.isStalled() && leadingTicks >= apply.limitTicks)) {
             giveUpLeadership();

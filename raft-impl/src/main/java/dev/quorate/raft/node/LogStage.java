@@ -48,7 +48,7 @@ final class LogStage {
     private @Nullable SnapshotMark pendingSnapshot;
     private @Nullable Snapshot received;
     private boolean failed;
-    private long installedIndex; // the last received snapshot; own snapshots up to here are obsolete
+    private long installedIndex; // the last received snapshot; local snapshots up to this index are obsolete
 
     /**
      * Creates the stage.

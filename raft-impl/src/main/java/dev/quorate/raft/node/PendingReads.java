@@ -40,8 +40,8 @@ final class PendingReads {
 
     PendingReads(RaftCore core, long memberId, int waitTicksMax, Random random) {
         this.core = core;
-        // The leader may still hold requests of this member from before a restart. Random ids prevent that their
-        // answers are mistaken for new ones.
+        // The leader may still hold requests of this member from before a restart. With random ids, answers to those
+        // requests cannot be mistaken for answers to new ones.
         requestId = (long) random.nextInt(Integer.MAX_VALUE) << Integer.SIZE;
         this.memberId = memberId;
         this.waitTicksMax = waitTicksMax;

@@ -138,8 +138,8 @@ final class ProposalQueue {
     }
 
     /**
-     * Stops counting proposals that were lost on the way to the leader. They would be counted forever otherwise. If
-     * nothing was applied for the request timeout, their clients have given up.
+     * Stops counting proposals that were lost on the way to the leader. They would be counted forever otherwise. They
+     * count as lost if nothing was applied for the request timeout.
      */
     private void expireForwarded() {
         ticksSinceApplied++;

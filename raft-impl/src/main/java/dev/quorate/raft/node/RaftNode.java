@@ -338,9 +338,9 @@ public final class RaftNode implements Consensus {
     }
 
     /**
-     * Returns whether this member can serve reads without a quorum: it is the leader of a group without other members,
-     * and has applied everything that was committed when it became so. Until then, clients may have received responses
-     * for entries that are not applied here.
+     * Returns whether this member can serve reads without a quorum. It must be the only member, and must have applied
+     * all entries that were committed when it became the only one. Until then, clients may have received responses for
+     * entries that are not applied here.
      */
     private boolean canReadLocally() {
         if (!core.leadsSingleMemberCluster()) {

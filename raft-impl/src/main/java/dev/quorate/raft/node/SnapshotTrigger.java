@@ -30,7 +30,7 @@ final class SnapshotTrigger {
     private long bytes; // applied since the last query that was due by size
     private long bytesIndex; // applied index at the last query that was due by size
     private boolean dueByBytes; // whether the query in progress is due by size or requested
-    private boolean requested; // by the state machine, and not queried yet
+    private boolean requested; // the state machine has requested a snapshot, and storage was not queried yet
     private volatile boolean lags;
     private volatile boolean queryRequested;
 

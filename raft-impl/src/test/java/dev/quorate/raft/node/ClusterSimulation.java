@@ -194,7 +194,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
 
     @Override
     public void repairOtherFaults() {
-        depth = DEPTH_MAX; // prevents that other disks block
+        depth = DEPTH_MAX; // prevents other disks from blocking
         failing = null;
         repair();
     }

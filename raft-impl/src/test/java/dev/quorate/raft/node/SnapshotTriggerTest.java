@@ -78,7 +78,7 @@ final class SnapshotTriggerTest {
         }
     }
 
-    /** Has applied everything that the trigger knows of once it is flushed. */
+    /** State machine whose applied entries all become durable when it is flushed. */
     private final class Machine implements StateMachine {
         private boolean requested;
         private long durable = 5;

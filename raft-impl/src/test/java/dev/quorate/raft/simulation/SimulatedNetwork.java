@@ -23,7 +23,7 @@ public final class SimulatedNetwork {
 
     private record Link(long from, long to) {}
 
-    /** Something in flight from a process to a member. */
+    /** Message, snapshot or call in flight from a process to a member. */
     private sealed interface Flight {
         SimulatedProcess sender();
 
@@ -199,7 +199,7 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Delivers or loses something that is in flight.
+     * Delivers or drops one of the items in flight.
      *
      * @return the member that has received it, null if it was lost
      */

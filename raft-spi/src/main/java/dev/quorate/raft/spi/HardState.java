@@ -16,7 +16,7 @@ public record HardState(long term, long vote, long commit) {
     public static final HardState EMPTY = new HardState(0, 0, 0);
 
     /**
-     * Returns the hard state that a log has to write before an entry, if it writes this one after the entry.
+     * Returns the hard state that a log must write before an entry. This hard state is the one that follows the entry.
      *
      * <p>A write may be torn after any entry. If an entry is a configuration change, the commit index of the previous
      * change must be durable before it. Otherwise, a restarted member could find two configuration changes in its log

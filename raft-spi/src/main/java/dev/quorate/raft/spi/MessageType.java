@@ -113,7 +113,7 @@ public enum MessageType {
     }
 
     /**
-     * Returns whether this type is a response. Responses from other processes than members are ignored.
+     * Returns whether this type is a response. Responses from non-members are ignored.
      *
      * @return true if so
      */

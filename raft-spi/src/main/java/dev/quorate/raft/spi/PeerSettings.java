@@ -24,8 +24,8 @@ public record PeerSettings(
         int requestBytesMax,
         PeerSockets sockets) {
     /**
-     * Largest client request that other members may have accepted: their limit may be higher than the limit of this
-     * member, or may have been higher in the past.
+     * Largest client request that other members may have accepted. Their limit may be higher than that of this member,
+     * now or in the past.
      */
     private static final long OTHER_MEMBERS_REQUEST_BYTES_MAX = 63L << 20;
 

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param reusePort whether other processes may listen on the same port
  * @param readTimeoutNanos time without received data after which a connection for messages is closed
  * @param writeTimeoutNanos time without progress after which a write closes its connection
- * @param localAddress IP address from which connections leave; empty to let the system choose
+ * @param localAddress IP source address of outgoing connections; empty to let the system choose
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record PeerSockets(boolean reusePort, long readTimeoutNanos, long writeTimeoutNanos, String localAddress) {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes the rows of compacted revisions from storage. Each step removes a few rows between two batches of entries, so
- * that writes are delayed only briefly. A storage failure stops the member, as everywhere.
+ * that writes are delayed only briefly. A storage failure stops the member.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/storage/mvcc/kvstore_compaction.go}.
  */

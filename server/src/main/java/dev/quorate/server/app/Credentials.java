@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cryptography of logins.
+ * Password hasher and token signer.
  *
  * @param hasher hashes passwords
  * @param executor runs the hasher on few threads, which do no other work

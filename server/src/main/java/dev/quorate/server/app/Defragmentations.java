@@ -42,7 +42,7 @@ final class Defragmentations {
         return running == 0 || !stopServing;
     }
 
-    /** Passes the present state to a listener, and then each change in order. */
+    /** Passes the current state to a listener, and then each change in order. */
     synchronized void whenServingChanges(Consumer<Boolean> listener) {
         listeners.add(listener);
         listener.accept(isServing());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param timer runs periodic and delayed tasks on one thread
  * @param pool runs long tasks on a bounded number of threads
  * @param snapshots format of snapshot files; null if the class path has none
- * @param credentials cryptography of logins; null if the class path has none
+ * @param credentials password hasher and token signer; null if the class path has none
  * @param audit the audit log; null if there is none
  * @param faults ends the member after an unexpected failure
  */

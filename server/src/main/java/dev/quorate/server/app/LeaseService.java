@@ -44,7 +44,7 @@ final class LeaseService implements Leases {
     private final boolean fastKeepAlive;
 
     /**
-     * Decides whether this member or another one answers.
+     * Parts that route a request to the leader.
      *
      * @param calls forwards calls to the leader
      * @param pauseDetector confirms that this member still leads
@@ -185,7 +185,7 @@ final class LeaseService implements Leases {
 
     /**
      * Returns the remaining TTL of a lease if this member is the primary lessor. Fails with {@code LEADER_CHANGED} if
-     * it stops being that.
+     * it is demoted meanwhile.
      */
     CompletableFuture<Optional<LeaseTime>> timeToLiveLocally(long id, boolean keys) {
         return reads.confirm().thenApply(confirmed -> {

@@ -364,8 +364,8 @@ public final class Member {
     }
 
     /**
-     * Returns the detector at which threads of this member are registered. Health checks report the threads that it
-     * finds stalled.
+     * Returns the stall detector, with which the threads of this member are registered. Health checks report the
+     * threads that it finds stalled.
      *
      * @return the detector
      */
@@ -390,7 +390,7 @@ public final class Member {
     /**
      * Publishes name and client URLs of this member through the log. Retries until it succeeds, since a cluster without
      * a quorum accepts no proposals. A new member may receive its own command inside a snapshot, so a snapshot with
-     * these attributes also counts. A member that is alone also sets the cluster version.
+     * these attributes also counts. The only member of a cluster also sets the cluster version.
      *
      * @return completes when the attributes are applied and the lessor is promoted
      */
@@ -430,7 +430,7 @@ public final class Member {
 
     /**
      * Transfers leadership to another member before this one shuts down. Takes at most one election timeout, and does
-     * nothing on other members than the leader.
+     * nothing unless this member is the leader.
      *
      * @return completes when the transfer has succeeded or was given up; never fails
      */

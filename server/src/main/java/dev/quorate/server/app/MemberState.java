@@ -39,7 +39,7 @@ record MemberState(
         Membership membership,
         AlarmStore alarms,
         AuthStore auth) {
-    /** Needs about 15 MB. */
+    /** This many tokens need about 15 MB. */
     private static final int SIMPLE_TOKENS_MAX = 100_000;
 
     private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);

@@ -69,8 +69,8 @@ final class PasswordChecks {
     }
 
     /**
-     * Computes a hash, so that the JVM has compiled bcrypt before the first login. Otherwise that takes up to two
-     * seconds on a busy machine, after which etcd's clients give up.
+     * Computes a hash, so that the JVM has compiled bcrypt before the first login. Otherwise the first login takes up
+     * to two seconds on a busy machine, which exceeds the timeout of etcd's clients.
      */
     void warmUp() {
         hash("", Bytes.EMPTY, Bytes.EMPTY);

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Detects pauses of this process, for example a stopped virtual machine. After a pause, a former leader may still
- * consider itself the leader although another member was elected meanwhile. So from a pause on, this member confirms
- * its leadership with a quorum, until one confirmation has succeeded.
+ * consider itself the leader although another member was elected meanwhile. So after a pause, this member confirms its
+ * leadership with a quorum, until one confirmation has succeeded.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code ensureLeadership}.
  */

@@ -34,7 +34,7 @@ final class Proposals {
      */
     private static final long APPLY_LAG_MAX = 5000;
 
-    /** The same limit for the revocation of leases, if it has priority. It relieves the store. */
+    /** Higher limit for lease revocations, if they have priority. They reduce the load by deleting keys. */
     private static final long PRIORITY_APPLY_LAG_MAX = 2 * APPLY_LAG_MAX;
 
     /** Commands of the leader itself need the role {@code root}, but no auth revision. */

@@ -49,7 +49,9 @@ public final class Threads implements AutoCloseable {
         return executor;
     }
 
-    /** One thread. The executor keeps exceptions in the futures of its tasks, which no code reads. */
+    /**
+     * Scheduler with one thread. Reports the exceptions of tasks, which the executor would only store in their futures.
+     */
     private final class Timer extends ScheduledThreadPoolExecutor {
         Timer(String name) {
             super(1, task -> daemon(task, name));
@@ -64,7 +66,7 @@ public final class Threads implements AutoCloseable {
                     done.get();
                 } catch (ExecutionException e) {
                     Throwable cause = e.getCause() == null ? e : e.getCause();
-                    if (!(cause instanceof RejectedExecutionException && isShutdown())) { // it has no next run
+                    if (!(cause instanceof RejectedExecutionException && isShutdown())) { // rescheduling has failed
                         faults.fail(cause);
                     }
                 } catch (InterruptedException e) {
@@ -91,7 +93,7 @@ public final class Threads implements AutoCloseable {
     }
 
     /**
-     * Returns the timer of Raft, which has a thread of its own: nothing may make it late.
+     * Returns the timer of Raft, which has a dedicated thread so that other tasks cannot delay ticks.
      *
      * @return runs tasks on one thread
      */
@@ -100,7 +102,7 @@ public final class Threads implements AutoCloseable {
     }
 
     /**
-     * Returns the pool for long work.
+     * Returns the pool for long-running tasks.
      *
      * @return runs tasks on as many threads as there are cores; rejects them when its queue is full
      */
@@ -121,8 +123,8 @@ public final class Threads implements AutoCloseable {
      * Starts a thread.
      *
      * @param name name of the thread
-     * @param body its work
-     * @return waits, when closed, for the end of the thread, but for at most {@value #CLOSE_SECONDS_MAX} s
+     * @param body task that the thread runs
+     * @return a handle whose {@code close} joins the thread, for at most {@value #CLOSE_SECONDS_MAX} s
      */
     public AutoCloseable start(String name, Runnable body) {
         Thread thread = daemon(body, name);
@@ -131,8 +133,8 @@ public final class Threads implements AutoCloseable {
     }
 
     /**
-     * Takes no more tasks and waits for those that run, timer and pool for at most {@value #CLOSE_SECONDS_MAX} s each.
-     * Nothing is interrupted, since that would close files.
+     * Shuts the executors down and waits for running tasks, at most {@value #CLOSE_SECONDS_MAX} s each for timer and
+     * pool. Does not interrupt tasks, because an interrupt would close their files.
      */
     @Override
     public void close() {

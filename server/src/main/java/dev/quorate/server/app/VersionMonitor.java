@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the cluster version. The leader asks all members for their server version and proposes the cluster version
- * that follows. It also ends a downgrade when every member runs the target version.
+ * Maintains the cluster version. The leader asks all members for their server version and proposes the resulting
+ * cluster version. It also ends a downgrade when every member runs the target version.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/server.go} ({@code monitorClusterVersions},
  * {@code monitorDowngrade}), {@code server/etcdserver/version/monitor.go}.

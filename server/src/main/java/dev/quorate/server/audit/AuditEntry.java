@@ -32,12 +32,12 @@ record AuditEntry(
         }
     }
 
-    /** Returns about how much memory the entry needs. */
+    /** Returns the approximate size of the entry in memory. */
     long sizeBytes() {
         return OVERHEAD_BYTES + subject.sizeBytes();
     }
 
-    /** Returns the line, with its end. */
+    /** Returns the line, including the line feed. */
     String toJson() {
         StringBuilder line = new StringBuilder(256);
         line.append("{\"time\":\"").append(Instant.ofEpochMilli(wallMillis)).append('"');

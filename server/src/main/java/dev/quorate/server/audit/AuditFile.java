@@ -97,7 +97,7 @@ final class AuditFile {
             try {
                 open.close();
             } catch (IOException e) {
-                // each write went to the system at once, so nothing is lost
+                // writes are not buffered, so nothing is lost
             }
         }
     }

@@ -5,7 +5,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import java.util.List;
 import org.apiguardian.api.API;
 
-/** The cluster as the backups see it. Implemented by the running member. Thread-safe. */
+/** View of the cluster for scheduled backups. Implemented by the running member. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public interface BackedUpCluster {
     /**

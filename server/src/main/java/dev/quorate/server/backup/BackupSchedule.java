@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a backup when the last one of the cluster is older than the interval.
  *
- * <p>Never two members at a time: only the leader writes, and it gives up when it is no longer the leader. A new leader
- * waits for three election timeouts, by which time the previous one has stepped down, and then asks the other members
- * whether they still write a backup and how old their last one is. So a change of the leader causes no additional
- * backup.
+ * <p>At most one member writes a backup at a time: only the leader writes, and it aborts when it loses leadership. A
+ * new leader waits for three election timeouts, by which time the previous one has stepped down, and then asks the
+ * other members whether they still write a backup and how old their last one is. So a change of the leader causes no
+ * additional backup.
  *
  * <p>{@link #tick} is called by a timer and does not block. The backup itself runs on the worker. Thread-safe.
  */

@@ -18,7 +18,7 @@ final class ClientPorts implements AutoCloseable {
     private boolean closing;
 
     /**
-     * Prepares the transports, which takes long, without opening a port.
+     * Initializes the transports without opening a port. This is slow.
      *
      * @param services services to expose
      * @param settings listener settings; without a URL, this method does nothing

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * DATA/member/converted-NAME/   the complete new store of the engine NAME
  * </pre>
  *
- * <p>Renaming the first directory to the second one decides: before, the member starts with the old store, and
- * afterwards with the new one. The old store is deleted only then. If the process ends in between, the next one that
- * opens the data directory continues.
+ * <p>The rename of the first directory to the second one is the commit point: before, the member starts with the old
+ * store, and afterwards with the new one. The old store is deleted only then. If the process ends in between, the next
+ * one that opens the data directory continues.
  */
 final class ConvertedStore {
     private static final String WRITING = "converting.tmp";

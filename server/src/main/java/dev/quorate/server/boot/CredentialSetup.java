@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cryptography of logins on the class path, and reads the keys of tokens.
+ * Finds password hasher and token signer on the class path, and reads the signing keys.
  *
  * <p>Source: etcd v3.7.1, {@code NewTokenProvider} in {@code server/auth/store.go}; the messages are those of etcd.
  */
@@ -40,7 +40,7 @@ final class CredentialSetup {
     }
 
     /**
-     * Returns the cryptography of logins.
+     * Returns password hasher and token signer.
      *
      * @param config tokens and passwords
      * @param executor runs password hashes

@@ -33,7 +33,7 @@ final class RestoredHashes implements MemberHashes {
         RestoredHashes hashes = new RestoredHashes(stored, restored, remote);
         if (!new InitialCheck(hashes).run().join()) {
             throw new BootException(
-                    Long.toHexString(hashes.memberId()) + " found data inconsistency with peers"); // words of etcd
+                    Long.toHexString(hashes.memberId()) + " found data inconsistency with peers"); // same text as etcd
         }
     }
 

@@ -49,7 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Life cycle of a member: finds the adapters on the class path, opens what the member needs, starts it and closes it.
+ * Life cycle of a member: finds the adapters on the class path, opens storage and ports, and starts and closes the
+ * member.
  *
  * <pre>
  * launch ──► peer port open, Raft runs ──► leader elected, name published ──► client ports open: ready
@@ -325,7 +326,7 @@ public final class RunningMember implements AutoCloseable {
         parts.own(clients); // closed after the Raft node, which fails pending calls: clients then get an error
         AutoCloseable dispatcher = threads.start("quorate-watch", restored.watchDispatcher());
         parts.own(() -> {
-            restored.stop(); // a second time, unless the start has failed before the member joined its Raft node
+            restored.stop(); // redundant unless the start failed before the member joined its Raft node
             dispatcher.close();
         });
         try {
@@ -462,7 +463,7 @@ public final class RunningMember implements AutoCloseable {
         synchronized (closing) {
             Member running = member;
             if (running != null) {
-                // The timer that ends a transfer may be what has failed.
+                // The timer that ends a transfer may itself have failed.
                 running.handOver()
                         .completeOnTimeout(null, 2L * config.consensus().electionMillis(), TimeUnit.MILLISECONDS)
                         .join();

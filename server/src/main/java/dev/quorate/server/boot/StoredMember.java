@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Storage of a member at its start, and the content of its log or, without a log, its place in a cluster.
+ * Persistent state of a starting member: its storage, and either its log or, without a log, its initial cluster.
  *
  * @param config configuration of the member
  * @param engine the storage engine, open
  * @param dataDir the data directory, locked; null for a member in memory
  * @param content content of the log; null if there is no log yet
- * @param bootstrap place in the cluster; null only if there is a log
+ * @param bootstrap identity and initial members; null only if there is a log
  */
 record StoredMember(
         MemberConfig config,
@@ -88,7 +88,7 @@ record StoredMember(
     /**
      * Defragments storage if that frees enough space.
      *
-     * @param freedBytesMin required effect; 0 for never
+     * @param freedBytesMin minimum number of bytes to free; 0 for never
      */
     static void maybeDefragment(StorageEngine engine, long freedBytesMin) {
         if (freedBytesMin == 0) {

@@ -59,7 +59,7 @@ final class TlsSetup {
                 : load(settings.withRules(settings.rules().withClientAddress(false)), "client");
     }
 
-    /** Refuses a selection of cipher suites with which etcd does not start, because its HTTP/2 library refuses it. */
+    /** Rejects cipher suites that etcd's HTTP/2 library rejects at start-up. */
     private static void requireSuiteOfHttp2(TlsProtocols protocols) {
         if (protocols.versions().contains("TLSv1.2")
                 && protocols.cipherSuites().stream().noneMatch(SUITES_OF_HTTP2::contains)) {

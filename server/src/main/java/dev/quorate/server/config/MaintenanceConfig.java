@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
 /**
- * Monitoring of a member, and work that keeps its data healthy. Immutable.
+ * Settings of monitoring, corruption checks, backups and defragmentation. Immutable.
  *
  * @param monitoring measurements and log lines of requests
  * @param corruption checks that compare the keys of the members
@@ -37,7 +37,7 @@ public record MaintenanceConfig(
     /**
      * Returns a copy with other settings of {@link #monitoring}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MaintenanceConfig withMonitoring(UnaryOperator<MonitoringConfig> change) {
@@ -53,7 +53,7 @@ public record MaintenanceConfig(
     /**
      * Returns a copy with other settings of {@link #corruption}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MaintenanceConfig withCorruption(UnaryOperator<CorruptionConfig> change) {
@@ -69,7 +69,7 @@ public record MaintenanceConfig(
     /**
      * Returns a copy with other settings of {@link #backup}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MaintenanceConfig withBackup(UnaryOperator<BackupConfig> change) {

@@ -25,7 +25,7 @@ import org.apiguardian.api.API;
  * @param peers peer URLs and transport
  * @param consensus Raft timing and snapshots of the Raft log
  * @param service limits and background work of the key-value service
- * @param maintenance work that keeps the data healthy
+ * @param maintenance monitoring, corruption checks, backups and defragmentation
  */
 @API(status = API.Status.EXPERIMENTAL)
 // More than seven components: one per group of settings
@@ -62,7 +62,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #storage}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withStorage(UnaryOperator<StorageConfig> change) {
@@ -72,7 +72,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #cluster}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withCluster(UnaryOperator<ClusterConfig> change) {
@@ -82,7 +82,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #clients}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withClients(UnaryOperator<ClientConfig> change) {
@@ -92,7 +92,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #peers}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withPeers(UnaryOperator<PeerConfig> change) {
@@ -102,7 +102,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #consensus}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withConsensus(UnaryOperator<ConsensusConfig> change) {
@@ -112,7 +112,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #service}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withService(UnaryOperator<ServiceConfig> change) {
@@ -122,7 +122,7 @@ public record MemberConfig(
     /**
      * Returns a copy with other settings of {@link #maintenance}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public MemberConfig withMaintenance(UnaryOperator<MaintenanceConfig> change) {

@@ -7,8 +7,8 @@ import org.apiguardian.api.API;
 /**
  * Measurements and log lines of the requests that a member serves. Immutable.
  *
- * @param slowApply time after which the log names a command or a read
- * @param slowCall time after which the log names a unary gRPC call
+ * @param slowApply duration above which a command or a read is logged as slow
+ * @param slowCall duration above which a unary gRPC call is logged as slow
  * @param callHistograms whether the metrics contain the duration of calls per gRPC method
  */
 @API(status = API.Status.EXPERIMENTAL)
@@ -20,7 +20,7 @@ public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean ca
     /**
      * Returns a copy with another value of {@link #slowApply}.
      *
-     * @param value time after which the log names a command or a read
+     * @param value duration above which a command or a read is logged as slow
      * @return the copy
      */
     public MonitoringConfig withSlowApply(Duration value) {
@@ -30,7 +30,7 @@ public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean ca
     /**
      * Returns a copy with another value of {@link #slowCall}.
      *
-     * @param value time after which the log names a unary gRPC call
+     * @param value duration above which a unary gRPC call is logged as slow
      * @return the copy
      */
     public MonitoringConfig withSlowCall(Duration value) {

@@ -78,7 +78,7 @@ public record ServiceConfig(
     /**
      * Returns a copy with other settings of {@link #leases}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public ServiceConfig withLeases(UnaryOperator<LeaseConfig> change) {
@@ -99,7 +99,7 @@ public record ServiceConfig(
     /**
      * Returns a copy with other settings of {@link #auth}.
      *
-     * @param change returns the new group for the present one
+     * @param change returns the new group for the current one
      * @return the copy
      */
     public ServiceConfig withAuth(UnaryOperator<AuthConfig> change) {

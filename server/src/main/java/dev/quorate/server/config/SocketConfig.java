@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param reusePort whether other processes may listen on the client and peer ports of the member
  * @param readTimeout time without received data after which the connection to another member is closed
  * @param writeTimeout time without progress after which a write closes the connection to another member
- * @param localAddress IP address from which connections to other members leave; empty to let the system choose
+ * @param localAddress source IP address of connections to other members; empty to let the system choose
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record SocketConfig(boolean reusePort, Duration readTimeout, Duration writeTimeout, String localAddress) {

@@ -66,7 +66,7 @@ public final class CompactionCheck {
         return Long.toHexString(hashes.memberId());
     }
 
-    /** Returns the number of compactions that were looked at. */
+    /** Returns the number of compactions that were checked. */
     private CompletableFuture<Integer> check(List<HashRecord> unchecked, int position) {
         if (position == unchecked.size()) {
             return CompletableFuture.completedFuture(position);
@@ -78,7 +78,9 @@ public final class CompactionCheck {
                         : check(unchecked, position + 1));
     }
 
-    /** Returns whether all members have the same hash, or two of them have different ones. */
+    /**
+     * Returns whether the result is conclusive: all members have the same hash, or two of them have different hashes.
+     */
     private boolean isDecided(HashRecord own, List<PeerHash> peers) {
         Map<Integer, List<Long>> membersByHash = new LinkedHashMap<>();
         membersByHash.put(own.hash(), new ArrayList<>(List.of(hashes.memberId())));

@@ -9,8 +9,8 @@ import org.apiguardian.api.API;
 /**
  * Hashes of the keys of all members.
  *
- * <p>Implemented by the running member, and by its start, when there is no Raft node yet. Called by the checks of this
- * package. Thread-safe.
+ * <p>There is one implementation for a running member, and one for the start, when there is no Raft node yet. Called by
+ * the checks of this package. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public interface MemberHashes {

@@ -227,7 +227,7 @@ public final class EmbeddedMember implements AutoCloseable {
          * builder.configure(config -> config.withConsensus(raft -> raft.withElectionMillis(5000)))
          * }</pre>
          *
-         * @param change returns the new configuration for the present one
+         * @param change returns the new configuration for the current one
          * @return this builder
          */
         public Builder configure(UnaryOperator<MemberConfig> change) {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The way in for a Java program that wants the store in its own process.
+ * API for Java programs that embed a member in their own process.
  *
  * <p>Starting points: {@link dev.quorate.server.embed.EmbeddedMember}.
  *
- * <p>No port is opened unless asked for, and nothing of a transport is needed on the class path. What a caller sees are
- * the inbound ports of core-api.
+ * <p>A member opens no network port unless one is configured, and needs no transport on the class path. Callers use the
+ * services of core-api.
  *
- * <p>Source: the idea of etcd's {@code embed} package, without its network.
+ * <p>Source: modelled on etcd's {@code embed} package.
  */
 @NullMarked
 package dev.quorate.server.embed;

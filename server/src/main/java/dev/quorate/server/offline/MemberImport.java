@@ -107,8 +107,8 @@ public final class MemberImport implements AutoCloseable {
      * @param storage name of the storage engine
      * @param index index of the last log entry that the data contains, at least 1
      * @return the import; the caller closes it
-     * @throws IllegalArgumentException if the engine does not persist data, or if data that was replaced before is in
-     *     the way
+     * @throws IllegalArgumentException if the engine does not persist data, or if the old data of an earlier import
+     *     still exists
      * @throws dev.quorate.server.boot.BootException if the directory cannot be written
      */
     public static MemberImport create(Path data, String storage, long index) {
@@ -234,7 +234,7 @@ public final class MemberImport implements AutoCloseable {
     }
 
     /**
-     * Stores a key at its mod revision. Replaces what has the same revision.
+     * Stores a key at its mod revision. Replaces a record with the same revision.
      *
      * @param pair the key with its revisions
      */

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 import org.apiguardian.api.API;
 
 /**
- * Content of a snapshot file in figures, as {@code etcdutl snapshot status} prints them.
+ * Statistics of a snapshot file, as {@code etcdutl snapshot status} prints them.
  *
  * @param hash checksum of all rows of all buckets
  * @param revision last revision

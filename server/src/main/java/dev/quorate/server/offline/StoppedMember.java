@@ -25,8 +25,7 @@ import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 
 /**
- * Store of a member that does not run, in a data directory of Quorate or etcd. Holds the locks of the directory. Not
- * thread-safe.
+ * Store of a stopped member, in a data directory of Quorate or etcd. Holds the locks of the directory. Not thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class StoppedMember implements AutoCloseable {

@@ -28,7 +28,7 @@ public final class StoreConversion {
      *
      * @param data the data directory, of Quorate or etcd
      * @param engine name of the new engine
-     * @param progress receives the number of copied bytes now and then
+     * @param progress receives the number of copied bytes periodically
      * @throws IllegalArgumentException if there is no store, or if it has the engine already
      * @throws dev.quorate.server.boot.BootException if the directory is in use or the engine is not known
      * @throws dev.quorate.api.storage.StorageException if a store fails

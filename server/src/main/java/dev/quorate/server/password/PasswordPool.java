@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * Checks and hashes passwords on an executor of its own.
  *
  * <ul>
- *   <li>A password that was right before is accepted at once, on the thread of the caller, until the user changes.
+ *   <li>A password that was verified before is accepted at once, on the thread of the caller, until the user changes.
  *   <li>Clients take turns, by their address, then by user. Wrong passwords from one address delay a login from another
  *       one by at most one hash.
  *   <li>Equal attempts from one address share one hash.
@@ -84,7 +84,7 @@ public final class PasswordPool {
      * @param user name of the user
      * @param password the password
      * @param hash the stored hash of the user
-     * @return whether the password is right. Fails with {@code REQUEST_TOO_MANY_REQUESTS} if too many hashes are
+     * @return whether the password is correct. Fails with {@code REQUEST_TOO_MANY_REQUESTS} if too many hashes are
      *     pending, and with {@code STOPPED} after {@link #stop}
      */
     public CompletableFuture<Boolean> check(String address, Bytes user, Bytes password, Bytes hash) {
@@ -147,7 +147,7 @@ public final class PasswordPool {
         if (dropped != null) {
             counts.dropped().add(1);
             dropped.result.completeExceptionally(reason.exception());
-            return; // as many tasks of the executor are pending as hashes
+            return; // one executor task per pending hash
         }
         try {
             executor.execute(this::runNext);

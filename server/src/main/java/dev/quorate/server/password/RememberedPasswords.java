@@ -14,8 +14,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Remembers which passwords were right, as digests with a random key that never leaves the process. A digest covers the
- * stored hash too, so that it is worthless once the password of the user has changed.
+ * Cache of verified passwords, stored as digests with a random key that never leaves the process. A digest covers the
+ * stored hash too, so that it no longer matches once the password of the user has changed.
  *
  * <p>Bounded: the user that has not logged in for the longest time is dropped first. Thread-safe.
  */
@@ -62,7 +62,7 @@ final class RememberedPasswords {
         }
     }
 
-    /** Returns whether a password was right before. Drops the user if the stored hash has changed since. */
+    /** Returns whether a password was verified before. Drops the user if the stored hash has changed since. */
     synchronized boolean contains(Bytes user, Bytes hash, Bytes digest) {
         Remembered remembered = passwords.get(user);
         if (remembered != null && !remembered.hash.equals(hash)) {

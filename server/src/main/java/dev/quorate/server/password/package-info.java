@@ -5,8 +5,8 @@
  * <p>Starting points: {@link dev.quorate.server.password.PasswordPool}.
  *
  * <p>A bcrypt hash needs 50 ms of CPU time or more. So hashes run on a few threads of their own, clients take turns,
- * and a password that was once right is remembered. No password is kept in memory longer than its request, and none
- * reaches a log or an error message.
+ * and verified passwords are cached. No password is kept in memory longer than its request, and none reaches a log or
+ * an error message.
  *
  * <p>etcd hashes on the thread of each request, without a limit.
  */

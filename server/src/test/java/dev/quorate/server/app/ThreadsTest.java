@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a thread of a member throws goes to the fault handler. */
+/** Every exception of a member's thread reaches the fault handler. */
 class ThreadsTest {
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 

@@ -156,7 +156,7 @@ class BackupScheduleTest {
         return Objects.requireNonNull(schedule);
     }
 
-    /** Lets the time pass, and then five ticks. */
+    /** Advances the clock, then runs five ticks. */
     private void pass(Duration time) {
         now = now.plus(time);
         for (int i = 0; i < 5; i++) {

@@ -38,7 +38,7 @@ class DataDirTest {
         DataDir.open(other, log).close();
     }
 
-    /** A running etcd locks the last file of its log, and nothing else that we know of. */
+    /** A running etcd locks the last file of its log, and no other known file. */
     @Test
     void refusesALogWhoseNewestFileIsLocked() throws IOException {
         Files.createDirectory(log);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RaftBootstrapTest {
-    private static final long LARGE = -2; // as unsigned numbers the last one
+    private static final long LARGE = -2; // the highest id when compared as unsigned
 
     @TempDir
     Path folder;

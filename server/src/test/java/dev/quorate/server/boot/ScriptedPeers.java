@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Members that are there already, each with the answers that a test gives it; all others are not reached. */
+/** Running members with scripted responses. All other members are unreachable. */
 final class ScriptedPeers implements PeerTransportProvider {
     private final Map<String, Answer> answers = new HashMap<>();
     final List<String> asked = new ArrayList<>();

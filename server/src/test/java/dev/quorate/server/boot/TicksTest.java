@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Wake-ups by hand, at times that the test chooses. */
+/** The test wakes the ticker explicitly, at times that it chooses. */
 class TicksTest {
     private static final long TICK = 100;
 
@@ -78,7 +78,7 @@ class TicksTest {
         start();
         time.wakeUpAt(1_050);
         assertThat(ticks).isEqualTo(10);
-        time.wakeUpAt(1_051); // the wake-ups that the pause has held up come all at once
+        time.wakeUpAt(1_051); // the wake-ups that the pause has delayed arrive together
         time.wakeUpAt(1_052);
         assertThat(ticks).isEqualTo(10);
         time.wakeUpAt(1_100);

@@ -97,7 +97,7 @@ class CorruptionTest {
 
         peer(3, hash(10, BAD, 4));
         assertThat(periodic()).containsExactly(3L);
-        peer(3, hash(10, BAD, 3)); // has not compacted yet what the leader has compacted
+        peer(3, hash(10, BAD, 3)); // has not applied the leader's compaction yet
         assertThat(periodic()).isEmpty();
     }
 

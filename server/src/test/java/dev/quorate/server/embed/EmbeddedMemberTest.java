@@ -28,7 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The member as a Java program sees it, with the real log and engine under it. */
+/** Uses the API for embedding programs, with the real log and storage engine. */
 class EmbeddedMemberTest {
     private static Bytes utf8(String text) {
         return Bytes.utf8(text);

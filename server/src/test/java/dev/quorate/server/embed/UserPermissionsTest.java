@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests of users with and without permissions. None of the ways around a permission check must work. */
+/** Requests of users with and without permissions. No request may bypass a permission check. */
 class UserPermissionsTest {
     private static final Bytes SECRET = Bytes.utf8("secret");
     private static final Bytes OWN = Bytes.utf8("own");

@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The executor of these tests runs a task only when the test says so. */
+/** The executor of these tests runs a task only when the test triggers it. */
 class PasswordPoolTest {
     private static final Bytes ALICE = Bytes.utf8("alice");
     private static final Bytes BOB = Bytes.utf8("bob");

@@ -228,7 +228,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Repairs all faults except the hung disk, until {@link #finishHang}. */
     private void calm() {
-        depth = DEPTH_MAX; // prevents that other processes wait for their disks
+        depth = DEPTH_MAX; // prevents other processes from waiting for their disks
         repair();
     }
 

@@ -253,8 +253,8 @@ final class BboltEngine implements StorageEngine {
     }
 
     /**
-     * Returns the keys that changed since the version that was pinned last, and pins the current one; or returns null
-     * and replaces the store if there are few.
+     * Returns the keys that changed since the last pinned version, and pins the current version. If there are at most
+     * {@code keysMax}, replaces the store instead and returns null.
      *
      * @param target the copy
      * @param keysMax number of keys that can be copied while commits wait
@@ -277,7 +277,7 @@ final class BboltEngine implements StorageEngine {
                 disk.replace(copy, file);
             } catch (IOException e) {
                 StorageException failed = new StorageException("cannot replace the store " + file, e);
-                failure = failed; // it is not known which file a restart would find
+                failure = failed; // unknown outcome: a restart may find the old or the new file
                 throw failed;
             }
             replaced.add(store);

@@ -19,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 final class FileLock implements AutoCloseable {
     private static final int LOCK_EXCLUSIVE = 2;
     private static final int LOCK_NON_BLOCKING = 4;
-    private static final int CLOSE_ON_EXEC = 0x80000; // of Linux
+    private static final int CLOSE_ON_EXEC = 0x80000; // Linux values
     private static final boolean NATIVE = registerNatives();
 
     private final AutoCloseable held;

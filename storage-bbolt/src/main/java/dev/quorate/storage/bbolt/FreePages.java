@@ -37,7 +37,7 @@ final class FreePages {
         count += pages;
     }
 
-    /** Frees the pages that no version uses, if this is the oldest version in use. */
+    /** Frees the pages that were replaced up to the oldest version that is still in use. */
     void release(long oldestTransaction) {
         while (!held.isEmpty() && held.element().transaction <= oldestTransaction) {
             Held pages = held.remove();

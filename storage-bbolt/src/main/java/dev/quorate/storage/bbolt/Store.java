@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * An open bbolt file. One thread commits; any number of threads read the pages of a {@link Version}.
  *
  * <p>A commit writes new pages into free space and syncs them. Then it writes the meta page that refers to them, in
- * place of that of the version before the last one, and syncs again. After a crash, the file so has the last version or
- * the one before it.
+ * place of that of the version before the last one, and syncs again. After a crash, the file therefore has the last
+ * version or the one before it.
  *
  * <p>The rest of a meta page, which bbolt leaves zero, contains the mark of the last batch and a checksum. If etcd has
  * written the page, the mark is etcd's {@code consistent_index}.

@@ -33,7 +33,7 @@ final class CommitPhasesTest {
             });
     private final AtomicLong seconds = new AtomicLong();
 
-    /** Each look at the clock takes a second. */
+    /** Each read of the clock advances it by a second. */
     private final Clock clock = new Clock() {
         @Override
         public long monotonicNanos() {

@@ -190,7 +190,7 @@ final class MvStoreEngine implements StorageEngine {
         return new StorageException(what + " the store " + file + ": " + reason(cause), cause);
     }
 
-    /** Writes the changes to the file without a sync. Returns the mark that they reach. */
+    /** Writes the changes to the file without a sync. Returns the mark of the last written batch. */
     private long commit() {
         synchronized (writing) {
             check();

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Keeps the native store open while threads use it. A call into released native memory would crash the process.
  *
- * <p>Threads are counted in several places, chosen by thread, to avoid contention between readers. Thread-safe.
+ * <p>The count of threads is striped over several counters, to avoid contention between readers. Thread-safe.
  */
 final class NativeGate {
     private static final int STRIPES = 16;

@@ -24,7 +24,7 @@ final class ClientConnections {
     /** Upper limit, also for the memory of silent connections. */
     private static final int CONNECTIONS_MAX = 4096;
 
-    /** Part of the file descriptors that silent connections may use. */
+    /** Fraction of the file descriptors that silent connections may use. */
     private static final int DESCRIPTOR_SHARE = 4;
 
     private static final int CLOSE_MILLIS_MAX = 1000;

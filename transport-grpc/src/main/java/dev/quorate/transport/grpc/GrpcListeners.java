@@ -346,7 +346,7 @@ final class GrpcListeners implements ApiTransport.Running {
     }
 
     /**
-     * Kind of sockets: epoll if the system has it.
+     * Socket implementation: epoll if available.
      *
      * @param factory creates the I/O handler of an event loop
      * @param channelType type of listening sockets

@@ -62,9 +62,9 @@ final class HeaderTimeout {
     }
 
     /**
-     * Called with the bytes of the server before they are sent. What the client sends from now on is a new request,
-     * except after an interim response such as {@code 100 Continue}, which the body follows, and after {@code 101
-     * Switching Protocols}.
+     * Called with the bytes of the server before they are sent. Later bytes of the client start a new request, except
+     * after an interim response such as {@code 100 Continue}, which the body follows, and after {@code 101 Switching
+     * Protocols}.
      */
     void responded(ByteBuf bytes) {
         if (upgraded) {

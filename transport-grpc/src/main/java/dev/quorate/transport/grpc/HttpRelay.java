@@ -142,7 +142,7 @@ final class HttpRelay implements HttpSide {
             this.guard = guard;
         }
 
-        /** Sends what the client sent before the endpoint was connected. */
+        /** Forwards the bytes that were buffered before the endpoint was connected. */
         void connected(Channel connection) {
             endpoint = connection;
             early.forEach(connection::write);

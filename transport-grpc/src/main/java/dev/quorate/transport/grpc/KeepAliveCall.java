@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Call of {@code etcdserverpb.Lease/LeaseKeepAlive}. Serves one request at a time: it asks gRPC for the next one after
- * the last response was sent and while the connection can take more, so a slow client costs no memory.
+ * the last response was sent and while the connection is writable, so a slow client costs no memory.
  */
 final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     private static final int RESPONSE_BYTES = 64;

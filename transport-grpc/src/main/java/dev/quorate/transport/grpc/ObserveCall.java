@@ -15,8 +15,8 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call of {@code v3electionpb.Election/Observe}. Only the latest leader is pending, so a slow client misses those
- * before it and costs no memory.
+ * Call of {@code v3electionpb.Election/Observe}. Only the latest leader is pending, so a slow client skips earlier
+ * leaders and costs no memory.
  */
 final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.Observer {
     /**

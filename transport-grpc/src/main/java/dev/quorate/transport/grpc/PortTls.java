@@ -43,7 +43,7 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
     static final int HANDSHAKE_SECONDS_MAX = 10;
 
     private static final int HANDSHAKE_RECORD = 0x16;
-    private static final int TICKET_KEY_BYTES = 16; // length of its name, its HMAC key and its AES key
+    private static final int TICKET_KEY_BYTES = 16; // length of each part of a ticket key: name, HMAC key, AES key
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final ApplicationProtocolConfig HTTP = new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,

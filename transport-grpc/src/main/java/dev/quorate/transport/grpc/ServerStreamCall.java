@@ -18,8 +18,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call with one request and a stream of responses. Responses are produced in batches, and only when the connection can
- * take them, so a slow client costs the memory of one batch.
+ * Call with one request and a stream of responses. Responses are produced in batches, and only while the connection is
+ * writable, so a slow client costs the memory of one batch.
  *
  * <p>Responses are produced on the pool and sent on the event loop.
  */

@@ -74,7 +74,7 @@ class HttpRelayTest {
         endpoint.listen(address);
     }
 
-    /** Returns what it receives; the byte {@code L} requests a large response. */
+    /** Echoes received bytes; the byte {@code L} requests a large response. */
     private static final class Endpoint implements HttpEndpoint {
         final CompletableFuture<Caller> caller = new CompletableFuture<>();
         final CompletableFuture<Void> disconnected = new CompletableFuture<>();

@@ -78,7 +78,10 @@ final class Family {
         samples.forEach((labels, sample) -> sample.write(text, name, labels));
     }
 
-    /** A start registers many hundred counters, so they have to be cheaper than those of the Prometheus library. */
+    /**
+     * A member registers hundreds of counters at start-up, so they have to be cheaper than those of the Prometheus
+     * library.
+     */
     private record CounterSample(DoubleAdder sum) implements Sample, Metrics.Counter {
         @Override
         public void add(double amount) {

@@ -11,24 +11,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds flow control to a connection between two local channels. Netty moves what one of them writes into an unbounded
- * queue of the other one at once, so both are always writable. With these handlers, a channel is writable only while
- * its peer has read all but a limited number of bytes.
+ * Adds flow control to a connection between two local channels. Netty moves written data into an unbounded queue of the
+ * peer channel at once, so both are always writable. With these handlers, a channel is writable only while its peer has
+ * read all but a limited number of bytes.
  *
- * <p>Netty also discards what the peer has not read when a channel is closed. These handlers delay the close until the
- * peer has read everything or is closed itself.
+ * <p>Netty also discards unread data when a channel is closed. These handlers delay the close until the peer has read
+ * everything or is closed itself.
  */
 final class LocalFlowControl extends ChannelDuplexHandler {
     private static final int UNREAD_BYTES_MAX = 128 << 10;
 
-    /** Number of our flag among those that make a channel unwritable. */
+    /** Index of the user-defined writability flag of this class. */
     private static final int WRITABILITY_FLAG = 1;
 
     private final Channel channel;
     private final AtomicLong unreadBytes;
     private final LocalFlowControl peer;
 
-    /** Closes the channel; null unless that waits for the peer. Written on the event loop of the channel. */
+    /**
+     * Deferred close of the channel; null unless a close waits for the peer. Written on the event loop of the channel.
+     */
     private volatile @Nullable Runnable pendingClose;
 
     private LocalFlowControl(Channel channel, Channel peer) {

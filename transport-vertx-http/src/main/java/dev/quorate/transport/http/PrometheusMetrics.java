@@ -66,7 +66,7 @@ public final class PrometheusMetrics implements Metrics {
         return family;
     }
 
-    /** Holds the lock until all is registered, because no concurrent reader may miss a metric. */
+    /** Holds the lock until all metrics are registered, because no concurrent reader may miss a metric. */
     private synchronized void register() {
         for (Runnable next = pending.poll(); next != null; next = pending.poll()) {
             next.run();

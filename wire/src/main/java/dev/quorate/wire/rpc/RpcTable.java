@@ -371,7 +371,7 @@ public final class RpcTable {
         return new EmptyRequest();
     }
 
-    /** As in etcd, the responses to Defragment and MoveLeader have not even a header. */
+    /** As in etcd, the responses to Defragment and MoveLeader have no header. */
     private static void emptyResponse(ProtoWriter writer, Void response) {}
 
     private record Chunks(RangeStream stream) implements ResponseStream {

@@ -16,8 +16,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Sequence of batches with a content that depends only on their number. A test can so verify that a store contains
- * exactly the first n of them.
+ * Sequence of batches with a content that depends only on their number. A test can therefore verify that a store
+ * contains exactly the first n of them.
  *
  * <p>Batch n adds rows with its number, overwrites a row of an earlier batch, and deletes the rows of batch n - 20.
  */

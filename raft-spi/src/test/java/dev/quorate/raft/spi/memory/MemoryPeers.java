@@ -70,7 +70,7 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
         removed.add(memberId);
     }
 
-    /** Returns the transport of another member; null if remote is no connection to it. */
+    /** Returns the transport of another member; null if there is no connection to it. */
     private @Nullable MemoryPeers find(long memberId) {
         List<String> urls = peers.getOrDefault(memberId, List.of());
         for (String url : urls) {

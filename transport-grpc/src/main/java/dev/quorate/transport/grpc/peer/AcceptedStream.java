@@ -48,7 +48,7 @@ final class AcceptedStream extends ServerCall.Listener<EncodedMessage> implement
         stream.closed(Status.CANCELLED.withDescription("EOF"));
     }
 
-    /** Called after this member has closed the call, or gRPC has because a callback has thrown an exception. */
+    /** Called after the call was closed: by this member, or by gRPC after an exception of a callback. */
     @Override
     public void onComplete() {
         stream.closed(Status.CANCELLED.withDescription("closed"));

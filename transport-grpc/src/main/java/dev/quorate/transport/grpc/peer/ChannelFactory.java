@@ -54,7 +54,7 @@ final class ChannelFactory {
                 return thread;
             });
 
-    /** @param localAddress IP address from which connections leave; empty to let the system choose */
+    /** @param localAddress IP source address of outgoing connections; empty to let the system choose */
     ChannelFactory(PeerEventLoop loop, @Nullable PeerTls tls, long connectNanos, String localAddress) {
         this.loop = loop;
         this.tls = tls == null ? null : SslContexts.client(tls);

@@ -40,7 +40,8 @@ final class DialledStream extends ClientCall.Listener<EncodedMessage> implements
         timeout = context.loop()
                 .schedule(
                         context.dialTimeoutNanos() + StreamKeepAlive.SILENCE_NANOS_MAX,
-                        () -> call.cancel("timed out", null)); // a suspended process accepts connections only
+                        () -> call.cancel(
+                                "timed out", null)); // a suspended process accepts connections but never responds
         call.start(this, context.identity().requestHeaders(peer.id()));
         call.request(Integer.MAX_VALUE); // no flow control: the event loop processes frames at once
     }

@@ -180,7 +180,7 @@ final class GrpcPeer extends RemotePeer {
     /**
      * Checks the streams for silence.
      *
-     * @param paused whether this process was suspended, in which case silence is not the fault of the peer
+     * @param paused whether this process was suspended, in which case silence does not indicate a failed peer
      */
     void tick(boolean paused) {
         tick(dialled, paused);

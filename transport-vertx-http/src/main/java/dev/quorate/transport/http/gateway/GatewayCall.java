@@ -158,7 +158,7 @@ final class GatewayCall {
         }
     }
 
-    /** Reads the request message. What follows it in the body is ignored, as in etcd. */
+    /** Reads the request message. The rest of the body is ignored, as in etcd. */
     private CompletableFuture<Bytes> message() {
         return values.next()
                 .thenCompose(value -> value.length() <= SHORT_BYTES
@@ -244,7 +244,7 @@ final class GatewayCall {
             return response;
         }
         CompletableFuture<A> limited = response.copy().orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
-        limited.whenComplete((result, failure) -> response.cancel(false)); // without effect on a completed one
+        limited.whenComplete((result, failure) -> response.cancel(false)); // no effect if the future has completed
         return limited;
     }
 

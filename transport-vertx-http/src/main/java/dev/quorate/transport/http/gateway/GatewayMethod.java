@@ -25,7 +25,7 @@ record GatewayMethod(Rpc rpc, Descriptor request, Descriptor response) {
     private static final List<FileDescriptor> FILES =
             List.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor());
 
-    /** RPCs and their paths below {@code /v3/}. Only the second one is not in etcd. */
+    /** RPCs and their paths below {@code /v3/}. etcd has all of them except the second one. */
     private static final String PATHS = """
         etcdserverpb.KV/Range kv/range
         etcdserverpb.KV/RangeStream kv/rangestream

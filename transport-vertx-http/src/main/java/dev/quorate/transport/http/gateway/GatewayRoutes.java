@@ -69,7 +69,10 @@ public final class GatewayRoutes implements RouteSet {
                         settings.loop());
     }
 
-    /** Refuses a client whose certificate would make it a user over gRPC, because it could expect the same here. */
+    /**
+     * Rejects a client whose certificate would identify a user over gRPC. The gateway does not authenticate by
+     * certificate.
+     */
     private static Reply refusedCertificate() {
         return Page.error(
                 BAD_REQUEST,

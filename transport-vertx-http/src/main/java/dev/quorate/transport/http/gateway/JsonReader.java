@@ -145,7 +145,10 @@ final class JsonReader {
         return text.sharedOffset() + index;
     }
 
-    /** Returns the source of the token at an index, for error messages. Of an object or array, that is its bracket. */
+    /**
+     * Returns the source of the token at an index, for error messages. For an object or array, this is its opening
+     * bracket.
+     */
     String tokenAt(int index) {
         if (text.at(index) == '{' || text.at(index) == '[') {
             return text.slice(index, index + 1).toUtf8();

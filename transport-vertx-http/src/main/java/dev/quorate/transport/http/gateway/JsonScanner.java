@@ -287,7 +287,7 @@ final class JsonScanner {
         return new JsonException("invalid character " + quote(c) + " " + context);
     }
 
-    /** Quotes a byte like Go, as the character with its number. */
+    /** Quotes a byte like Go, which interprets it as a code point. */
     private static String quote(int c) {
         int special = "\7\b\f\n\r\t\13\\'".indexOf(c);
         if (special >= 0) {

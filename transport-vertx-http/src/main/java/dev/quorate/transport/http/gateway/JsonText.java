@@ -26,7 +26,7 @@ final class JsonText {
         return out.size();
     }
 
-    /** Returns what has been written since the last call. */
+    /** Returns the bytes written since the last call. */
     Bytes take() {
         Bytes piece = Bytes.wrap(out.toByteArray());
         out.reset();

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responses of {@code v3electionpb.Election/Observe}. Only the latest leader is pending, so a slow client misses those
- * before it.
+ * Responses of {@code v3electionpb.Election/Observe}. Only the latest leader is pending, so a slow client skips earlier
+ * leaders.
  */
 final class LeaderResponses implements Responses, Elections.Observer {
     private final Executor loop;

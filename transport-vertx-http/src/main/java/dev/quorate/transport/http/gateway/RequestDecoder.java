@@ -95,7 +95,7 @@ final class RequestDecoder {
                 throw json.error(start, "duplicate field " + json.tokenAt(start));
             }
             if (json.peek() == 'n') {
-                json.word(); // null stands for the default
+                json.word(); // JSON null selects the default value
                 continue;
             }
             OneofDescriptor oneof = field.getContainingOneof();
@@ -214,7 +214,7 @@ final class RequestDecoder {
         }
     }
 
-    /** Writes an integer; returns false if the text is none or if it is out of range. */
+    /** Writes an integer; returns false if the text is not an integer or is out of range. */
     private boolean number(FieldDescriptor field, String text) {
         BigInteger value = integer(text);
         if (value == null || !fits(field, value)) {

@@ -48,7 +48,7 @@ final class StreamReader {
         return connected;
     }
 
-    /** Cuts short the pause before the next attempt to dial, if there is one. */
+    /** Dials at once if the reader is backing off. */
     void redialNow() {
         if (redialTimer >= 0 && network.vertx().cancelTimer(redialTimer)) {
             redialTimer = -1;

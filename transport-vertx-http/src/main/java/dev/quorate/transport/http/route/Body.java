@@ -31,8 +31,8 @@ public interface Body extends AutoCloseable {
     CompletableFuture<Bytes> next();
 
     /**
-     * Releases what the source holds. The reader does not request pieces any more; a piece that it has requested may
-     * never come.
+     * Releases the resources of the source. The reader does not request pieces any more; a piece that it has requested
+     * may never come.
      */
     @Override
     void close();

@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a body into memory. Used by one thread after the other. */
+/** Reads a body into memory. Not thread-safe, but may be passed between threads. */
 final class BodyCollector {
     private final Body body;
     private final int bytesMax;

@@ -77,7 +77,7 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
     }
 
     /**
-     * Returns the reply to a request that is no valid HTTP. The server closes the connection after it.
+     * Returns the reply to a request that is not valid HTTP. The server closes the connection after it.
      *
      * @param message the reason
      * @return the page
@@ -112,7 +112,7 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
     }
 
     /**
-     * Adds a header before the present ones.
+     * Adds a header before the existing ones.
      *
      * @param name name of the header
      * @param value its value

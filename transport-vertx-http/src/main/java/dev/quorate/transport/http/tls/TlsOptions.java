@@ -24,7 +24,7 @@ public final class TlsOptions extends JdkSSLEngineOptions {
     private final SslContext clientContext;
 
     /**
-     * Creates options. The first ones take up to a second, because Netty reads the certificates of the platform.
+     * Creates options. The first call takes up to a second, because Netty reads the certificates of the platform.
      *
      * @param contexts creates the contexts
      * @param clientAuth whether a server requires certificates of its clients
@@ -59,7 +59,8 @@ public final class TlsOptions extends JdkSSLEngineOptions {
             return String.valueOf(failure);
         }
         String name = text.substring(alert + RECEIVED_ALERT.length());
-        boolean certificate = name.equals("certificate_unknown"); // what the JDK sends for each refused certificate
+        boolean certificate =
+                name.equals("certificate_unknown"); // the alert that the JDK sends for any refused certificate
         return "remote error: tls: " + (certificate ? "bad certificate" : name.replace('_', ' '));
     }
 

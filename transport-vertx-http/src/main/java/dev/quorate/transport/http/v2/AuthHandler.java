@@ -108,7 +108,7 @@ final class AuthHandler implements Handler {
         return new Page(OK, Map.of(Page.TYPE, JSON), Bytes.EMPTY);
     }
 
-    /** Fails with another error if a request has failed for a certain reason, else with the same one. */
+    /** Replaces one specific error of a request by another. Passes all other errors on. */
     static <T> CompletableFuture<T> refuse(Throwable failure, EtcdError reason, Refusal refusal) {
         Throwable cause = EtcdException.causeOf(failure);
         return CompletableFuture.failedFuture(

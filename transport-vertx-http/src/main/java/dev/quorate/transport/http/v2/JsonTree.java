@@ -21,7 +21,7 @@ record JsonTree(Map<String, Object> fields) {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int DEPTH_MAX = 10;
 
-    /** @throws IOException if the text is no JSON object, or contains other values than objects, lists and texts */
+    /** @throws IOException if the text is not a JSON object, or contains other values than objects, lists and texts */
     static JsonTree parse(Bytes text) throws IOException {
         try (JsonParser parser = JSON.createParser(text.sharedArray(), text.sharedOffset(), text.length())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {

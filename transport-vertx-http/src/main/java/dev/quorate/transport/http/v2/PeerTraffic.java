@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Round trips to another member, read from the metrics. As a histogram has no single values, the latencies are those of
- * its buckets.
+ * Round trips to another member, read from the metrics. A histogram keeps no individual samples, so the latencies are
+ * the bounds of its buckets.
  */
 final class PeerTraffic {
     private static final Pattern ROUND_TRIP =

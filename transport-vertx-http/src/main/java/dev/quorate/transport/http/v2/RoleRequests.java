@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * Requests for {@code /v2/auth/roles}. A change of several patterns is a sequence of changes in v3, so a failure can
- * leave a part of them. Immutable.
+ * leave it partly applied. Immutable.
  *
  * <p>Source: etcd v3.4.45, {@code etcdserver/api/v2auth/auth.go}.
  *

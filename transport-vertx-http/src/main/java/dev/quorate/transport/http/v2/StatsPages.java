@@ -72,7 +72,9 @@ final class StatsPages {
                 .orElse("");
     }
 
-    /** Returns since when the leader is known: the start of the member, or the first request after a change. */
+    /**
+     * Returns the time since which the leader is known: the start of the member, or the first request after a change.
+     */
     private synchronized Instant leaderSince(StatusResponse status) {
         if (leader != 0 && leader != status.leader()) {
             leaderSince = Instant.ofEpochMilli(wallMillis.getAsLong());

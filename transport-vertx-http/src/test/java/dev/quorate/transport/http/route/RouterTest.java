@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RouterTest {
     private static final Caller CALLER = Caller.client("token", "name", "127.0.0.1:5000");
 
-    /** Handlers that return their own path and what they received. */
+    /** Handlers that echo their path and the request. */
     private final Router router = new Router(List.of(
             () -> Map.of("/exact", named("/exact"), "/tree/", named("/tree/")),
             () -> Map.of("/tree/below/", named("/tree/below/"), "/upload", RouterTest::upload)));
