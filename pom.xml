@@ -74,19 +74,19 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
 
-    <!-- What doclint asks for. JDK 17 wants the parameters of compact constructors described a second time, so what is missing is asked for
-         by the profile of newer JDKs; that there is Javadoc at all, Checkstyle sees everywhere. -->
+    <!-- Checks of doclint. The check "missing" runs only on newer JDKs, because JDK 17 requires @param tags on compact constructors too.
+         Checkstyle requires Javadoc on every JDK. -->
     <compiler.doclint>all,-missing</compiler.doclint>
-    <!-- Overridden by hand, with -Xlint:all, to see every warning of a module at once. -->
+    <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
     <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine> <!-- for the JVMs of tests, which run for seconds -->
-    <!-- More lint checks that a module turns off, each after a comma and a minus; generated code only. -->
+    <!-- Further lint checks to disable, such as ",-classfile". A module that sets this states the reason. -->
     <compiler.lint.off></compiler.lint.off>
-    <!-- Where the files of the checks lie, from whatever module they are read. -->
+    <!-- Directory with the configuration of the static checks. -->
     <checks>${maven.multiModuleProjectDirectory}/checks</checks>
-    <!-- Classes that may call what is forbidden; a module that names some says why. -->
+    <!-- Classes that are exempt from the check for forbidden calls. A module that sets this states the reason. -->
     <forbidden.excluded>none</forbidden.excluded>
-    <!-- What the profile "mutation" changes to see whether a test fails; a module that takes part says so. -->
+    <!-- Mutation tests of the profile "mutation". A module enables them by overriding mutation.skip. -->
     <mutation.skip>true</mutation.skip>
     <mutation.classes>dev.quorate.*</mutation.classes>
     <!-- Phase in which a module writes its class path to a file, for the programs in dev. -->
@@ -97,7 +97,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- What grpc-java, Vert.x and jetcd bring in several versions each. -->
+      <!-- Transitive dependencies for which grpc-java, Vert.x and jetcd request different versions. -->
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.50.0</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
@@ -197,7 +197,7 @@
           <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A module whose tests hang fails by name; far above what any needs. -->
+            <!-- Fails a module whose tests hang. Far above the duration of any module. -->
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
@@ -298,9 +298,9 @@
             <id>declared</id><phase>verify</phase><goals><goal>analyze-only</goal></goals>
             <configuration>
               <failOnWarning>true</failOnWarning>
-              <!-- No class names what is there at run time only. -->
+              <!-- No class refers to runtime dependencies. -->
               <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
-              <!-- Every module has these for its tests; JUnit is meant to be had through its one aggregate. -->
+              <!-- Test dependencies of all modules. JUnit is declared by its aggregate artifact. -->
               <ignoredUnusedDeclaredDependencies>
                 <dependency>org.assertj:assertj-core</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
@@ -391,7 +391,7 @@
       <properties><compiler.doclint>all/protected</compiler.doclint></properties>
     </profile>
     <profile>
-      <!-- The report lies in target/site/jacoco. -->
+      <!-- Writes the report to target/site/jacoco. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -406,7 +406,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Hours; for the night. The report lies in target/pit-reports. -->
+      <!-- Takes hours. Writes the report to target/pit-reports. -->
       <id>mutation</id>
       <build>
         <plugins>

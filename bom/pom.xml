@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorate bom</name>
-  <description>The versions of Quorate's modules for those who depend on them.</description>
+  <description>Bill of materials: the versions of Quorate's modules.</description>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version></dependency>

@@ -1,12 +1,12 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Structure only; how code is laid out is the formatter's business. -->
+<!-- Checks structure only. Spotless checks the formatting. -->
 <module name="Checker">
   <property name="severity" value="error"/>
 
   <module name="FileLength"><property name="max" value="800"/></module>
   <module name="JavadocPackage"/>
-  <!-- Tests document themselves by their names; the packages they lie in are those of the main code. -->
+  <!-- Tests need no Javadoc, and share their packages with the main code. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="Javadoc"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>

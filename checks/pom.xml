@@ -85,8 +85,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- Off: EnumOrdinal, since the ordinals of the enums of the API are etcd's numbers; FutureReturnValueIgnored, since a chain of
-                 callbacks that delivers an answer ends in a future that nobody wants; StringSplitter, since a comma at the end of a flag
-                 means nothing; StringConcatToTextBlock, since short texts of two lines read well as they are. -->
+                 callbacks that sends a response ends in an unused future; StringSplitter, since a trailing comma in a flag is ignored;
+                 StringConcatToTextBlock, since short texts of two lines read well as they are. -->
             <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
           </compilerArgs>
           <annotationProcessorPaths>

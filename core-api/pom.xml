@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>quorate-core-api</artifactId>
   <name>Quorate core-api</name>
-  <description>The doorstep: value types, inbound ports, outbound ports, and the SPIs by which the outside is found.</description>
+  <description>Public API: value types, inbound and outbound ports, and service provider interfaces for adapters.</description>
 
   <properties><module.name>dev.quorate.api</module.name></properties>
 
@@ -23,7 +23,7 @@
           <execution>
             <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
             <configuration>
-              <signaturesFiles><signaturesFile>${checks}/forbidden-inside.txt</signaturesFile></signaturesFiles>
+              <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>
             </configuration>
           </execution>
         </executions>

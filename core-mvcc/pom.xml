@@ -27,7 +27,7 @@
           <execution>
             <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
             <configuration>
-              <signaturesFiles><signaturesFile>${checks}/forbidden-inside.txt</signaturesFile></signaturesFiles>
+              <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>
             </configuration>
           </execution>
         </executions>

@@ -9,7 +9,7 @@
 
   <properties>
     <module.name>dev.quorate.ctl</module.name>
-    <!-- Main has the standard streams, SystemTimer the clock -->
+    <!-- Main uses the standard streams, and SystemTimer reads the clock -->
     <forbidden.excluded>dev/quorate/ctl/Main.class,dev/quorate/ctl/io/SystemTimer.class</forbidden.excluded>
   </properties>
 

@@ -12,8 +12,8 @@
     <failsafe.forks>2</failsafe.forks>
     <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
-    <failsafe.timeout>1800</failsafe.timeout> <!-- seconds until black-box tests that hang have failed; 0 for no end -->
-    <!-- Main is where the standard streams come in; the kill test kills at random moments of real time -->
+    <failsafe.timeout>1800</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
+    <!-- Main uses the standard streams; the kill tests read the clock to kill at random times -->
     <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/crash/*KillIT*.class</forbidden.excluded>
   </properties>
 
@@ -67,7 +67,7 @@
           <execution>
             <id>declared</id>
             <configuration>
-              <!-- Tests speak with the server in the libraries that it is made of; declared for tests, those would fall out of the distribution -->
+              <!-- Tests use the server's own libraries. Declaring them with test scope would remove them from the distribution -->
               <ignoredUsedUndeclaredDependencies>
                 <dependency>com.fasterxml.jackson.core:*</dependency>
                 <dependency>com.google.guava:*</dependency>

@@ -25,7 +25,7 @@
     <plugins>
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions></plugin>
       <plugin>
-        <!-- What dev/simulate needs beside the classes of this build -->
+        <!-- Class path of the dependencies, for dev/simulate -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -41,7 +41,7 @@
             <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
             <configuration>
               <includes>dev/quorate/raft/core/**</includes>
-              <signaturesFiles><signaturesFile>${checks}/forbidden-inside.txt</signaturesFile></signaturesFiles>
+              <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>
             </configuration>
           </execution>
         </executions>
@@ -51,7 +51,7 @@
 
   <profiles>
     <profile>
-      <!-- Newer compilers warn of the class by which a file is opened for direct writes, and the warning cannot be turned off -->
+      <!-- Newer compilers warn about ExtendedOpenOption, which direct I/O needs, and the warning cannot be suppressed -->
       <id>newer-jdk-warns</id>
       <activation><jdk>[21,)</jdk></activation>
       <properties><compiler.werror>-Xlint:all,-processing,-requires-automatic,-path</compiler.werror></properties>

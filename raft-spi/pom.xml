@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>quorate-raft-spi</artifactId>
   <name>Quorate raft-spi</name>
-  <description>Consensus as ports.</description>
+  <description>Interfaces of the replicated log, the state machine and the peer transport.</description>
 
   <properties><module.name>dev.quorate.raft.spi</module.name></properties>
 
@@ -24,7 +24,7 @@
           <execution>
             <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
             <configuration>
-              <signaturesFiles><signaturesFile>${checks}/forbidden-inside.txt</signaturesFile></signaturesFiles>
+              <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>
             </configuration>
           </execution>
         </executions>

@@ -9,7 +9,7 @@
 
   <properties>
     <module.name>dev.quorate.server</module.name>
-    <!-- SystemClock is the adapter that others are told to use -->
+    <!-- SystemClock is the only class that reads the system clock -->
     <forbidden.excluded>dev/quorate/server/boot/SystemClock.class</forbidden.excluded>
   </properties>
 
@@ -29,7 +29,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What dev/simulate needs beside the classes of this build -->
+        <!-- Class path of the dependencies, for dev/simulate -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -37,7 +37,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <!-- Optional at run time, see docs/tls.md. Without the libraries for other systems, which it depends on -->
+    <!-- Optional at run time, see docs/tls.md. Excludes the native libraries for other systems -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>test</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>test</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
   </dependencies>
@@ -50,7 +50,7 @@
           <execution>
             <id>declared</id>
             <configuration>
-              <!-- Guava's ListenableFuture is what grpc's stub for tests answers with; it comes with grpc -->
+              <!-- Tests use gRPC stubs that return Guava's ListenableFuture; grpc-java provides Guava -->
               <ignoredUsedUndeclaredDependencies>
                 <dependency>com.google.guava:guava</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +19,12 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Counts expressions of {@code checks/plain-language.txt} in the comments of each module and in the documents. The
- * count of a module may not exceed the one in {@code checks/plain-language-counts.txt}.
+ * Counts expressions of {@code checks/plain-language.txt} in the comments of each module, in the documents, and in the
+ * build files and scripts. The count of a module may not exceed the one in {@code checks/plain-language-counts.txt}.
  */
 class PlainLanguageTest {
     private static final Path TOP = Path.of("..").toAbsolutePath().normalize();
+    private static final List<Path> SOURCES = sourcesBelow(TOP).toList();
 
     /** Strings and characters come first, so that a comment sign in them does not begin a comment. */
     private static final Pattern TOKEN = Pattern.compile(
@@ -41,7 +43,7 @@ class PlainLanguageTest {
             String[] words = line.split(" +", 3);
             allowed.put(words[0], Integer.parseInt(words[1]));
         });
-        List<String> places = new ArrayList<>(List.of("docs"));
+        List<String> places = new ArrayList<>(List.of("docs", "build"));
         try (Stream<Path> folders = Files.list(TOP)) {
             folders.filter(folder -> Files.exists(folder.resolve("pom.xml")))
                     .filter(folder -> Files.exists(folder.resolve("src")))
@@ -62,7 +64,7 @@ class PlainLanguageTest {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"));
     }
 
-    private static List<String> find(String place, List<Pattern> unwanted) throws IOException {
+    private static List<String> find(String place, List<Pattern> unwanted) {
         List<String> found = new ArrayList<>();
         for (Path file : files(place)) {
             for (String text : texts(file)) {
@@ -77,25 +79,40 @@ class PlainLanguageTest {
         return found;
     }
 
-    private static List<Path> files(String place) throws IOException {
-        List<Path> files = new ArrayList<>();
-        if (place.equals("docs")) {
-            for (String document : List.of("README.md", "CONTRIBUTING.md")) {
-                files.add(TOP.resolve(document));
-            }
-        }
-        try (Stream<Path> all = Files.walk(TOP.resolve(place.equals("docs") ? "docs" : place + "/src"))) {
-            all.filter(file ->
-                            file.toString().endsWith(".java") || file.toString().endsWith(".md"))
+    private static List<Path> files(String place) {
+        return switch (place) {
+            case "docs" -> glob("{*.md,docs/**.md}");
+            case "build" ->
+                glob(
+                        "{pom.xml,*/pom.xml,checks/checkstyle.xml,checks/forbidden*,.ci/*,dev/*,quorate*,dist/src/main/launch/*}");
+            default -> glob(place + "/src/**.{java,md}");
+        };
+    }
+
+    private static List<Path> glob(String pattern) {
+        PathMatcher matcher = TOP.getFileSystem().getPathMatcher("glob:" + pattern);
+        return SOURCES.stream()
+                .filter(file -> matcher.matches(TOP.relativize(file)))
+                .toList();
+    }
+
+    /** Returns all files below a directory, without build output and Git's own files. */
+    private static Stream<Path> sourcesBelow(Path folder) {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries
+                    .filter(entry -> !entry.endsWith("target") && !entry.endsWith(".git"))
                     .sorted()
-                    .forEach(files::add);
+                    .toList()
+                    .stream()
+                    .flatMap(entry -> Files.isDirectory(entry) ? sourcesBelow(entry) : Stream.of(entry));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return files;
     }
 
     private static List<String> texts(Path file) {
         try {
-            if (file.toString().endsWith(".md")) {
+            if (!file.toString().endsWith(".java")) {
                 return Files.readAllLines(file);
             }
             List<String> comments = new ArrayList<>();
