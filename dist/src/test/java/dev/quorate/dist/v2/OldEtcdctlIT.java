@@ -139,18 +139,25 @@ class OldEtcdctlIT {
     }
 
     @Test
-    void runsProgramForEachEvent() throws IOException {
+    void runsProgramForEachEvent() throws IOException, InterruptedException {
+        // The shared server must hold the same keys as real etcd.
+        try (V2Server server = V2Server.start(TestPrograms.quorate(), work.resolve("watched"))) {
+            watchWithProgram(server);
+        }
+    }
+
+    private static void watchWithProgram(V2Server server) throws IOException {
         Path events = Files.createFile(work.resolve("events"));
-        List<String> command = command(quorate, "exec-watch --recursive /watched -- sh -c");
+        List<String> command = command(server, "exec-watch --recursive /watched -- sh -c");
         command.add("echo $ETCD_WATCH_ACTION $ETCD_WATCH_KEY $ETCD_WATCH_VALUE >> " + events);
         Process watching = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
             // The client does not report when the watch is ready, so the first event is repeated until it arrives.
             Conditions.await("first event", () -> {
-                quorate.send("PUT /v2/keys/watched/first value=1").join();
+                server.send("PUT /v2/keys/watched/first value=1").join();
                 return read(events).contains("set /watched/first 1");
             });
-            quorate.send("DELETE /v2/keys/watched/first").join();
+            server.send("DELETE /v2/keys/watched/first").join();
             Conditions.await("deletion", () -> read(events).contains("delete /watched/first"));
         } finally {
             watching.destroyForcibly();
