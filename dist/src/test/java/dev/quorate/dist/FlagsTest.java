@@ -15,7 +15,7 @@ class FlagsTest {
     private final Flags flags = Flags.load();
 
     @Test
-    void takesOneDashOrTwoAndAValueInEitherPlace() {
+    void acceptsAllFlagNotationsOfGo() {
         assertThat(flags.parse(List.of("-name", "a", "--data-dir=d", "-max-wals=3")))
                 .containsEntry("name", "a")
                 .containsEntry("data-dir", "d")
@@ -23,7 +23,7 @@ class FlagsTest {
     }
 
     @Test
-    void takesABareTruthValueWithoutEatingTheNextWord() {
+    void parsesABooleanFlagWithoutAValue() {
         assertThat(flags.parse(List.of("--unsafe-no-fsync", "--name", "a")))
                 .containsEntry("unsafe-no-fsync", "true")
                 .containsEntry("name", "a");
@@ -41,7 +41,7 @@ class FlagsTest {
     }
 
     @Test
-    void takesNoWordForAFlagThatEtcdIgnores() {
+    void doesNotConsumeTheArgumentAfterAnIgnoredFlag() {
         assertThat(flags.parse(List.of("--force", "--name=a"))).containsEntry("name", "a");
         assertThatThrownBy(() -> flags.parse(List.of("--force", "x"))).hasMessage("\"x\" is not a valid flag");
     }
@@ -64,7 +64,7 @@ class FlagsTest {
             --client-transport-security.allowed-cn=x | 2 | flag provided but not defined: -client-transport-security.allowed-cn
             stray                           | 1 | "stray" is not a valid flag
             """)
-    void refusesWithEtcdsWordsAndExitCode(String word, int exitCode, String message) {
+    void refusesWithTheMessageAndExitCodeOfEtcd(String word, int exitCode, String message) {
         assertThatThrownBy(() -> flags.parse(List.of(word)))
                 .hasMessage(message)
                 .asInstanceOf(type(Flags.UsageException.class))
@@ -73,7 +73,7 @@ class FlagsTest {
     }
 
     @Test
-    void refusesWordsBehindTwoDashes() {
+    void refusesArgumentsAfterTwoDashes() {
         assertThatThrownBy(() -> flags.parse(List.of("--", "stray"))).hasMessage("\"stray\" is not a valid flag");
     }
 }

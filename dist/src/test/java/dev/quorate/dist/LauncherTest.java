@@ -65,7 +65,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1.8.0_392", "11.0.20", "16"})
-    void passesOverAJavaThatIsTooOld(String version) throws IOException, InterruptedException {
+    void skipsAJavaThatIsTooOld(String version) throws IOException, InterruptedException {
         java("old", "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"" + version + "\"\n", "echo old");
         java("new", "JAVA_VERSION=\"21.0.1\"\n", "echo new; for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("old", "new").lines())

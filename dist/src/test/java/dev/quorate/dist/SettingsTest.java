@@ -122,7 +122,7 @@ class SettingsTest {
     }
 
     @Test
-    void warnsOfDeprecatedSettingsInTheWordsOfEtcd() {
+    void warnsOfDeprecatedSettingsLikeEtcd() {
         Settings settings = of(Map.of("max-snapshots", "5", "v2-deprecation", "gone"), Map.of());
         settings.verify();
         assertThat(settings.warnings())
@@ -133,7 +133,7 @@ class SettingsTest {
     }
 
     @Test
-    void letsAFileSilenceEverythingElse(@TempDir Path folder) throws IOException {
+    void ignoresFlagsAndVariablesIfThereIsAConfigFile(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("c.yaml"), "name: filed\nstorage: memory\ngrpc-keepalive-min-time: 7000000000\n");
         Settings settings = of(Map.of("config-file", file.toString(), "name", "flagged"), Map.of("ETCD_STORAGE", "h2"));
@@ -143,7 +143,7 @@ class SettingsTest {
     }
 
     @Test
-    void namesAFileThatIsNotThere() {
+    void reportsAMissingFile() {
         assertThatThrownBy(() -> of(Map.of("config-file", "/nonexistent.yaml"), Map.of()))
                 .hasMessage("open /nonexistent.yaml: no such file or directory");
     }
@@ -159,7 +159,7 @@ class SettingsTest {
     }
 
     @Test
-    void refusesListeningSomewhereWithoutSayingWhereToBeFound() {
+    void requiresAdvertiseUrlsForCustomListenUrls() {
         assertThatThrownBy(() -> of(Map.of("listen-client-urls", "http://127.0.0.1:1"), Map.of())
                         .verify())
                 .hasMessage("--advertise-client-urls is required when --listen-client-urls is set explicitly");
@@ -173,7 +173,7 @@ class SettingsTest {
     }
 
     @Test
-    void namesTheOnlyMemberIfNothingElseIsSaid() {
+    void derivesTheInitialClusterFromTheName() {
         assertThat(of(Map.of("name", "a", "initial-advertise-peer-urls", "http://h:1,http://h:2"), Map.of())
                         .initialCluster())
                 .hasToString("a=http://h:1,a=http://h:2");
@@ -183,7 +183,7 @@ class SettingsTest {
     }
 
     @Test
-    void letsAMemberInMemoryBeAloneOnly() {
+    void allowsTheMemoryEngineOnlyForASingleMember() {
         assertThatThrownBy(() -> of(
                                 Map.of(
                                         "storage", "memory",
@@ -232,7 +232,7 @@ class SettingsTest {
     }
 
     @Test
-    void takesTlsOfBothSides() {
+    void configuresClientAndPeerTls() {
         Settings settings = of(Map.of("cert-file", "a", "key-file", "b", "peer-auto-tls", "true"), Map.of());
         settings.verify();
         assertThat(settings.toConfig().clients().tls().settings().files().certFile())

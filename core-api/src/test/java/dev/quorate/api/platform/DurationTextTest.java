@@ -37,14 +37,14 @@ class DurationTextTest {
         "0.1234567890123456789s,123456789",
         "-9223372036854775808ns,-9223372036854775808"
     })
-    void parsesWhatGoDoesNotWrite(String text, long nanos) {
+    void parsesNonCanonicalDurations(String text, long nanos) {
         assertThat(DurationText.nanos(text)).isEqualTo(nanos);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "+", "x", ".", ".s", "1s.", "9223372036854775808ns", "2562048h", "99999999999999999999s"})
-    void rejectsWhatIsNoDuration(String text) {
+    void rejectsMalformedDurations(String text) {
         assertThatThrownBy(() -> DurationText.nanos(text)).hasMessage("time: invalid duration \"" + text + "\"");
     }
 

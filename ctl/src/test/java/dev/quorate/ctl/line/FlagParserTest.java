@@ -30,7 +30,7 @@ class FlagParserTest {
     }
 
     @Test
-    void takesNoWordBehindABooleanFlagAsItsValue() {
+    void doesNotConsumeTheArgumentAfterABooleanFlag() {
         assertThat(parse("--prefix", "false").textsFrom(0)).containsExactly("false");
         assertThat(parse("--prefix=false").bool("prefix")).isFalse();
     }

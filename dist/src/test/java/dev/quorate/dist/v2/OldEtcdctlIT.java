@@ -126,7 +126,7 @@ class OldEtcdctlIT {
     }
 
     @Test
-    void printsWhatItPrintsForRealEtcd() throws IOException, InterruptedException {
+    void printsTheSameOutputAsForRealEtcd() throws IOException, InterruptedException {
         List<String> differences = new ArrayList<>();
         for (String command : COMMANDS) {
             String expected = run(real, command);

@@ -120,7 +120,7 @@ class GrpcUpstreamTest {
     }
 
     @Test
-    void aRefusedRenewalDoesNotFailTheOthers() throws InterruptedException {
+    void aRefusedRenewalDoesNotFailOtherRenewals() throws InterruptedException {
         Caller caller = Caller.client("token", "", "");
         CompletableFuture<LeaseKeepAliveResponse> refused =
                 upstream.leases(caller).keepAlive(7);

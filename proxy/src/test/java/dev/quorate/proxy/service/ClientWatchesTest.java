@@ -74,7 +74,7 @@ class ClientWatchesTest {
     }
 
     @Test
-    void aWatcherOfThePastIsMergedOnceItHasReachedTheOthers() {
+    void mergesALaggingWatcherOnceItHasCaughtUp() {
         ClientWatches current = watching(REQUEST);
         member.watches.get(0).put(30);
         ClientWatches late = watching(REQUEST.from(5));

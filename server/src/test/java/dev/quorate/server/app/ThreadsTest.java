@@ -20,7 +20,7 @@ class ThreadsTest {
     }
 
     @Test
-    void passesOnWhatTasksAndThreadsThrow() throws InterruptedException {
+    void reportsExceptionsOfTasksAndThreads() throws InterruptedException {
         try (Threads threads = new Threads(failures::add)) {
             Error planted = new AssertionError("planted");
             threads.timer().execute(failing(planted));
@@ -37,7 +37,7 @@ class ThreadsTest {
     }
 
     @Test
-    void takesNoTaskForAFailureThatTheShutdownCutsShort() throws InterruptedException {
+    void doesNotReportTasksThatTheShutdownRejects() throws InterruptedException {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch shut = new CountDownLatch(1);
         Threads threads = new Threads(failures::add);

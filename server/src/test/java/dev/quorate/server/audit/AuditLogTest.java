@@ -76,7 +76,7 @@ class AuditLogTest {
     }
 
     @Test
-    void writesKeysThatAreNoTextInBase64() throws IOException {
+    void writesBinaryKeysInBase64() throws IOException {
         put(Bytes.wrap(new byte[] {(byte) 0xff, 1}));
         assertThat(lines().get(0)).contains("\"keys\":[{\"key_base64\":\"/wE=\"}]");
     }

@@ -57,14 +57,14 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void tellsClustersWithOtherTokensApart() {
+    void derivesDifferentIdsFromDifferentTokens() {
         ClusterBootstrap founding = found(member("b", B_URL, THREE).withCluster(cluster -> cluster.withToken("other")));
         assertThat(founding.identity().clusterId()).isNotEqualTo(CLUSTER);
         assertThat(founding.identity().memberId()).isNotEqualTo(B);
     }
 
     @Test
-    void isAloneIfNobodyIsNamed() {
+    void createsASingleMemberClusterByDefault() {
         ClusterBootstrap founding = found(MemberConfig.DEFAULTS);
         assertThat(founding.identity())
                 .isEqualTo(new ClusterBootstrap.Identity(0x8e9e05c52164694dL, 0xcdf818194e3a8c32L));
@@ -84,7 +84,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void refusesToBeginAgainWhatOthersHaveSeenRunning() {
+    void refusesToBootstrapAMemberTwice() {
         peers.answer(
                 A_URL,
                 PeerCallNames.MEMBERS,
@@ -95,7 +95,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void beginsIfOthersHaveNotSeenItRun() {
+    void bootstrapsIfTheMemberHasNeverStarted() {
         peers.answer(
                 A_URL,
                 PeerCallNames.MEMBERS,
@@ -139,14 +139,14 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void refusesToJoinNobody() {
+    void refusesToJoinIfNoMemberResponds() {
         refuses(
                 joining("a", A_URL, THREE),
                 "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
     }
 
     @Test
-    void refusesToJoinAClusterThatIsDescribedWrongly() {
+    void refusesToJoinIfTheInitialClusterDoesNotMatch() {
         peers.answer(B_URL, PeerCallNames.MEMBERS, 7, "[{\"id\":5,\"peerURLs\":[\"" + B_URL + "\"],\"name\":\"b\"}]");
         refuses(
                 joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL),
@@ -167,7 +167,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void refusesMoreLearnersThanItMayHave() {
+    void refusesTooManyLearners() {
         peers.answer(
                         B_URL,
                         PeerCallNames.MEMBERS,
@@ -181,7 +181,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void namesUrlsThatAreNone() {
+    void reportsInvalidUrls() {
         assertThatThrownBy(() -> InitialCluster.parse("a=localhost:1").normalized())
                 .hasMessage("error setting up initial cluster: URL scheme must be http, https, unix, or unixs:"
                         + " localhost:1");

@@ -26,7 +26,7 @@ class PeerMetricsTest {
     }
 
     @Test
-    void countsOnlyConnectionsThatWereThere() {
+    void countsOnlyEstablishedConnections() {
         peers.active(0xB, false);
         peers.active(0xB, true);
         assertThat(metrics.value("etcd_network_active_peers a b")).isEqualTo(1);

@@ -71,7 +71,7 @@ class RaftBootstrapTest {
     }
 
     @Test
-    void beginsANewClusterWithAnEntryPerMemberThatIsCommitted() {
+    void bootstrapsWithOneCommittedEntryPerMember() {
         List<Member> members = List.of(member(1), member(2), member(LARGE));
         RaftBootstrap start =
                 RaftBootstrap.of(new ClusterBootstrap(new ClusterBootstrap.Identity(2, 9), members, members));
@@ -85,7 +85,7 @@ class RaftBootstrapTest {
     }
 
     @Test
-    void beginsWithNothingIfItJoins() {
+    void joinsWithAnEmptyLog() {
         RaftBootstrap start = RaftBootstrap.of(
                 new ClusterBootstrap(new ClusterBootstrap.Identity(2, 9), List.of(), List.of(member(1), member(2))));
         assertThat(start)
@@ -102,7 +102,7 @@ class RaftBootstrapTest {
     }
 
     @Test
-    void dropsWhatIsNotCommittedAndThrowsTheOthersOut() {
+    void discardsUncommittedEntriesAndRemovesOtherMembers() {
         WalContent content = log(
                 new HardState(3, 2, 4),
                 change(1, 1, ConfChange.Type.ADD_NODE, 1),
@@ -122,7 +122,7 @@ class RaftBootstrapTest {
     }
 
     @Test
-    void countsWhatStorageHoldsAsCommitted() {
+    void treatsAppliedEntriesAsCommitted() {
         WalContent content = log(
                 new HardState(1, 0, 1),
                 change(1, 1, ConfChange.Type.ADD_NODE, 1),
@@ -148,7 +148,7 @@ class RaftBootstrapTest {
     }
 
     @Test
-    void isReadBackAsOneLogAfterOthersWereThrownOut() {
+    void readsTheLogBackAfterForcingANewCluster() {
         WalContent content = log(
                 new HardState(1, 0, 2),
                 change(1, 1, ConfChange.Type.ADD_NODE, 1),

@@ -74,7 +74,7 @@ class TicksTest {
     }
 
     @Test
-    void handsInWhatAPauseHasMissedAndNoMore() {
+    void deliversExactlyTheTicksMissedInAPause() {
         start();
         time.wakeUpAt(1_050);
         assertThat(ticks).isEqualTo(10);
@@ -87,7 +87,7 @@ class TicksTest {
     }
 
     @Test
-    void handsInTwoElectionTimeoutsAtMostAfterALongPause() {
+    void deliversAtMostTwoElectionTimeoutsAfterALongPause() {
         start();
         time.wakeUpAt(1_000_000);
         assertThat(ticks).isEqualTo(20);
@@ -97,7 +97,7 @@ class TicksTest {
     }
 
     @Test
-    void endsWhenItIsClosedEvenFromWithinATick() {
+    void stopsWhenClosedFromWithinATick() {
         List<Ticker.Handle> handle = new ArrayList<>();
         handle.add(new Ticks(time, time, 10).start(Duration.ofNanos(TICK), () -> {
             ticks++;

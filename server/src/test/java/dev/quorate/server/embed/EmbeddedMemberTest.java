@@ -47,7 +47,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void comesBackFromItsDirectoryWithEverything(@TempDir Path directory) {
+    void restoresAllDataAfterARestart(@TempDir Path directory) {
         HashKvResponse before;
         try (EmbeddedMember member = EmbeddedMember.on(directory).start()) {
             for (int i = 0; i < 300; i++) {
@@ -92,7 +92,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void namesTheEnginesThatItKnows() {
+    void listsTheAvailableEngines() {
         assertThatThrownBy(() -> EmbeddedMember.inMemory().storage("bolt").start())
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("h2, memory");
@@ -127,7 +127,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void saysWhichModuleMakesSnapshots() {
+    void namesTheMissingSnapshotModule() {
         try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
             assertThatThrownBy(() -> member.maintenance().snapshot().join())
                     .hasCauseInstanceOf(UnsupportedOperationException.class)
@@ -136,7 +136,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void givesALockToTheNextInLine() {
+    void passesALockToTheNextWaiter() {
         try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
             LockResponse first = member.locks().lock(utf8("l"), 0).join();
             CompletableFuture<LockResponse> second = member.locks().lock(utf8("l"), 0);
@@ -153,7 +153,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
-    void takesTheCancelledOutOfTheLine() {
+    void removesCancelledRequestsFromTheQueue() {
         try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
             LockResponse first = member.locks().lock(utf8("l"), 0).join();
             CompletableFuture<LockResponse> second = member.locks().lock(utf8("l"), 0);

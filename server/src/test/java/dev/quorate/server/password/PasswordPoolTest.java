@@ -56,7 +56,7 @@ class PasswordPoolTest {
     }
 
     @Test
-    void remembersOnlyRightPasswords() {
+    void remembersOnlyCorrectPasswords() {
         assertThat(check(NEAR, ALICE, "right", "right")).isNotDone();
         check(NEAR, ALICE, "wrong", "right");
         runTasks(2);
@@ -94,7 +94,7 @@ class PasswordPoolTest {
     }
 
     @Test
-    void hashesARightPasswordOnceForAllAddresses() {
+    void hashesACorrectPasswordOnceForAllAddresses() {
         check(NEAR, ALICE, "right", "right");
         CompletableFuture<Boolean> far = check(FAR, ALICE, "right", "right");
         runTasks(2);

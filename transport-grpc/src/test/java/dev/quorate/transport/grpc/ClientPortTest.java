@@ -161,7 +161,7 @@ class ClientPortTest {
     }
 
     @Test
-    void reportsWhenTheMemberWantsNoRequests() {
+    void reportsWhenTheMemberIsNotServing() {
         HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(member.channel());
         HealthCheckRequest request = HealthCheckRequest.getDefaultInstance();
         Iterator<HealthCheckResponse> changes = health.watch(request);
