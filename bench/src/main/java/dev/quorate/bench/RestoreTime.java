@@ -80,7 +80,7 @@ public final class RestoreTime {
                 read = System.nanoTime();
                 MvccStore store = MvccStore.open(engine, LeaseAttachments.NONE);
                 if (store.revision() != revisions + 1) {
-                    throw new IllegalStateException("the store came back at revision " + store.revision());
+                    throw new IllegalStateException("the store was reopened at revision " + store.revision());
                 }
             }
             System.out.printf(

@@ -26,7 +26,7 @@ record MemberJson(String name, List<String> peerUrls, List<String> clientUrls, b
         boolean promote = false;
         try (JsonParser parser = StoreJson.JSON.createParser(json.sharedArray(), json.sharedOffset(), json.length())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("the description of a member is no JSON object");
+                throw new IllegalArgumentException("the description of a member is not a JSON object");
             }
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String field = parser.currentName();

@@ -82,7 +82,7 @@ final class FollowerSteps implements RoleSteps {
             case APPEND -> handleAppend(message);
             case HEARTBEAT -> handleHeartbeat(message);
             case SNAPSHOT -> handleSnapshot(message);
-            default -> throw new IllegalStateException("no leader sends this to a follower: " + message);
+            default -> throw new IllegalStateException("unexpected message from the leader: " + message);
         }
     }
 

@@ -361,7 +361,7 @@ public final class Wal implements RaftLog {
 
     private void persist() {
         if (failure != null) {
-            throw new UncheckedIOException("the log has failed before", failure);
+            throw new UncheckedIOException("the log is unusable after an earlier failure", failure);
         }
         try {
             flush();

@@ -152,7 +152,7 @@ final class BackupFolder {
         long unsynced = 0;
         for (SnapshotResponse chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
             if (isCancelled.getAsBoolean()) {
-                throw new IOException("the member is no longer the leader, or stops");
+                throw new IOException("the member is no longer the leader, or is shutting down");
             }
             if (first) {
                 checkSpace(chunk.remainingBytes());

@@ -67,7 +67,7 @@ final class ClientPorts implements AutoCloseable {
 
     private void checkOpen() {
         if (closing) {
-            throw new BootException("the member was closed while it started");
+            throw new BootException("the member was closed during start-up");
         }
     }
 

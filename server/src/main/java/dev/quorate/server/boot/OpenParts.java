@@ -26,7 +26,7 @@ final class OpenParts implements AutoCloseable {
             }
         }
         close(part);
-        throw new BootException("the member was closed while it started");
+        throw new BootException("the member was closed during start-up");
     }
 
     synchronized boolean isClosed() {

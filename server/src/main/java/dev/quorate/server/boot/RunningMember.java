@@ -402,7 +402,7 @@ public final class RunningMember implements AutoCloseable {
             } finally {
                 failure.complete(cause);
                 ready.completeExceptionally(
-                        new BootException("the member has failed while it started: " + cause.getMessage(), cause));
+                        new BootException("the member failed during start-up: " + cause.getMessage(), cause));
             }
         }
 

@@ -109,7 +109,7 @@ final class BboltEngine implements StorageEngine {
                 whole = true;
             } finally {
                 if (!whole) {
-                    failure = new IllegalStateException("a batch was written in part");
+                    failure = new IllegalStateException("a batch was written only partially");
                 }
             }
             view = new View(before.version(), before.committing(), pending, before.batch() + 1, mark);
@@ -143,7 +143,7 @@ final class BboltEngine implements StorageEngine {
         checkOpen();
         RuntimeException before = failure;
         if (before != null) {
-            throw new StorageException("the store " + file + " has failed before", before);
+            throw new StorageException("the store " + file + " is unusable after an earlier failure", before);
         }
     }
 

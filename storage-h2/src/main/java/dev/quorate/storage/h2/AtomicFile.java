@@ -157,7 +157,7 @@ final class AtomicFile extends FileBase {
 
     private void check() throws IOException {
         if (failure != null) {
-            throw new IOException("the file has failed before", failure);
+            throw new IOException("the file is unusable after an earlier failure", failure);
         }
     }
 

@@ -126,7 +126,7 @@ final class MvStoreEngine implements StorageEngine {
                 throw failed("cannot write to", e);
             } finally {
                 if (!whole && failure == null) {
-                    failure = new IllegalStateException("a batch was written in part");
+                    failure = new IllegalStateException("a batch was written only partially");
                 }
             }
         }
@@ -181,7 +181,7 @@ final class MvStoreEngine implements StorageEngine {
         }
         RuntimeException before = failure;
         if (before != null) {
-            throw new StorageException("the store " + file + " has failed before", before);
+            throw new StorageException("the store " + file + " is unusable after an earlier failure", before);
         }
     }
 

@@ -84,7 +84,7 @@ final class RocksEngine implements StorageEngine {
     public synchronized void write(WriteBatch batch, long nextMark) {
         RocksDBException before = failure;
         if (before != null) {
-            throw new StorageException("the store in " + directory + " has failed before", before);
+            throw new StorageException("the store in " + directory + " is unusable after an earlier failure", before);
         }
         if (nextMark < mark) {
             throw new IllegalArgumentException("mark " + nextMark + " follows " + mark);
