@@ -47,7 +47,7 @@ final class Driver {
         logStage = parts.logStage();
         applyQueue = parts.applyQueue();
         snapshots = parts.snapshots();
-        slowFollowers = parts.slowFollowers();
+        slowFollowers = new SlowFollowers(core, config);
         retries = new SnapshotRetries(core, config.times());
         proposals = parts.proposals();
         reads = parts.reads();

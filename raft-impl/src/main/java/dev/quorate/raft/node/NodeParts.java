@@ -4,13 +4,11 @@ package dev.quorate.raft.node;
 import dev.quorate.raft.core.RaftCore;
 
 /** Parts of a node that {@link Driver} connects. */
-// More than seven components: only Driver reads it
 record NodeParts(
         RaftCore core,
         LogTail tail,
         LogStage logStage,
         ApplyQueue applyQueue,
         SnapshotTrigger snapshots,
-        SlowFollowers slowFollowers,
         ProposalQueue proposals,
         PendingReads reads) {}

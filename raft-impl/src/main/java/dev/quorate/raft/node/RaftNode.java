@@ -131,10 +131,7 @@ public final class RaftNode implements Consensus {
         stallDetector = new LeaderStallDetector(core, tail, config.times());
         ApplyQueue applyQueue = new ApplyQueue(applyStage, logStage);
         driver = new Driver(
-                config,
-                new NodeParts(
-                        core, tail, logStage, applyQueue, snapshots, new SlowFollowers(core, config), proposals, reads),
-                transport);
+                config, new NodeParts(core, tail, logStage, applyQueue, snapshots, proposals, reads), transport);
     }
 
     /**
