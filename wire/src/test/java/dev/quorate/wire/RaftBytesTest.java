@@ -238,11 +238,9 @@ class RaftBytesTest {
                 folder.resolve("wal"),
                 folder.resolve("snap"),
                 64 << 10,
-                0,
-                0,
+                WalOptions.Retention.ALL,
                 false,
                 () -> Bytes.EMPTY,
-                () -> 0L,
                 Wal.Observer.NONE);
         Files.createDirectories(options.folder());
         Files.createDirectories(options.snapshotFolder());

@@ -131,11 +131,9 @@ class OfflineCommandsTest {
                 folder,
                 folder.resolveSibling("snap"),
                 Wal.SEGMENT_BYTES,
-                0,
-                0,
+                WalOptions.Retention.ALL,
                 false,
                 () -> Bytes.EMPTY,
-                () -> 0,
                 Wal.Observer.NONE);
         try (Wal wal = Wal.open(options, log)) {
             wal.append(

@@ -66,8 +66,7 @@ class SnapshotBootTest {
             } finally {
                 sent.state().close();
             }
-            WalOptions options = new WalOptions(
-                    wal, snap, Wal.SEGMENT_BYTES, 0, 0, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
+            WalOptions options = WalOptions.of(wal, snap, Bytes.EMPTY);
             try (Wal log = Wal.open(options, content)) {
                 log.install(sent.snapshot());
             }

@@ -90,8 +90,7 @@ class SnapshotInstallIT {
             Path received = snap.resolve(String.format(Locale.ROOT, "%016x.snap.db", history.lastIndex()));
             Snapshot sent = save(source, received);
             mark = sent.mark();
-            WalOptions options = new WalOptions(
-                    wal, snap, Wal.SEGMENT_BYTES, 0, 0, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
+            WalOptions options = WalOptions.of(wal, snap, Bytes.EMPTY);
             try (Wal log = Wal.create(options, 1, TestMember.CLUSTER)) {
                 log.install(sent);
             }

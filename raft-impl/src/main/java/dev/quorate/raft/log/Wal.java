@@ -59,6 +59,15 @@ public final class Wal implements RaftLog {
         Observer NONE = (bytes, nanos) -> {};
 
         /**
+         * Returns the time by which the log measures its writes.
+         *
+         * @return nanoseconds of a monotonic clock; by default always 0, so that all durations are 0
+         */
+        default long nowNanos() {
+            return 0;
+        }
+
+        /**
          * Called after each durable write.
          *
          * @param bytes number of bytes written
@@ -316,13 +325,13 @@ public final class Wal implements RaftLog {
 
     private void writeSnapshot(SnapshotMark mark, Bytes membership, HardState minState) {
         try {
-            long startNanos = options.nanoTime().getAsLong();
+            long startNanos = options.observer().nowNanos();
             byte[] file = SnapFile.encode(mark, membership);
-            long encodedNanos = options.nanoTime().getAsLong();
+            long encodedNanos = options.observer().nowNanos();
             snapshots.write(SnapFile.name(mark), file);
             options.observer()
                     .snapshotWritten(
-                            encodedNanos - startNanos, options.nanoTime().getAsLong() - encodedNanos);
+                            encodedNanos - startNanos, options.observer().nowNanos() - encodedNanos);
         } catch (IOException e) {
             throw failed(e);
         }
@@ -341,7 +350,8 @@ public final class Wal implements RaftLog {
     @Override
     public void release(long index) {
         try {
-            while (options.segmentsMax() > 0 && segments.size() > options.segmentsMax()) {
+            while (options.retention().segmentsMax() > 0
+                    && segments.size() > options.retention().segmentsMax()) {
                 WalSegment oldest = segments.removeFirst();
                 if (segments.getFirst().firstIndex() > index) {
                     segments.addFirst(oldest);
@@ -351,7 +361,10 @@ public final class Wal implements RaftLog {
             }
             List<String> snaps =
                     snapshots.list().stream().filter(SnapFile::isName).toList();
-            for (int i = 0; options.snapshotsMax() > 0 && i < snaps.size() - options.snapshotsMax(); i++) {
+            for (int i = 0;
+                    options.retention().snapshotsMax() > 0
+                            && i < snaps.size() - options.retention().snapshotsMax();
+                    i++) {
                 snapshots.delete(snaps.get(i));
             }
         } catch (IOException e) {
@@ -389,7 +402,7 @@ public final class Wal implements RaftLog {
         direct.clear();
         records.drainTo(direct);
         direct.flip();
-        long startNanos = options.nanoTime().getAsLong();
+        long startNanos = options.observer().nowNanos();
         LogFile file = current;
         if (file == null) {
             throw new IOException("the log has no open file");
@@ -403,7 +416,7 @@ public final class Wal implements RaftLog {
         if (position >= (capacity < options.segmentBytes() ? capacity / 8 : capacity / 2)) {
             pipeline.prepare();
         }
-        options.observer().written(size, options.nanoTime().getAsLong() - startNanos);
+        options.observer().written(size, options.observer().nowNanos() - startNanos);
     }
 
     private static ByteBuffer aligned(int capacity) {

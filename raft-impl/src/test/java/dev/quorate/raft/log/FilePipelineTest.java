@@ -19,7 +19,13 @@ import org.junit.jupiter.api.Test;
 class FilePipelineTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final WalOptions OPTIONS = new WalOptions(
-            Path.of("wal"), Path.of("snap"), SEGMENT_BYTES, 2, 2, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
+            Path.of("wal"),
+            Path.of("snap"),
+            SEGMENT_BYTES,
+            new WalOptions.Retention(2, 2),
+            true,
+            () -> Bytes.EMPTY,
+            Wal.Observer.NONE);
 
     private final CrashingDisk disk = new CrashingDisk(new Random(1), true);
     private long lastIndex;

@@ -27,7 +27,8 @@ class WalContentTest {
     private Path wal;
 
     private WalOptions options() {
-        return new WalOptions(wal, folder, 1 << 20, 0, 0, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
+        return new WalOptions(
+                wal, folder, 1 << 20, WalOptions.Retention.ALL, true, () -> Bytes.EMPTY, Wal.Observer.NONE);
     }
 
     private static Entry entry(long term, long index) {

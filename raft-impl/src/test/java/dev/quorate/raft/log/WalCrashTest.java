@@ -54,11 +54,9 @@ class WalCrashTest {
                 Path.of("wal"),
                 Path.of("snap"),
                 SEGMENT_BYTES,
-                2,
-                2,
+                new WalOptions.Retention(2, 2),
                 true,
                 () -> Bytes.EMPTY,
-                () -> 0,
                 Wal.Observer.NONE);
     }
 

@@ -102,7 +102,13 @@ class WalFuzzTest {
         written.clear();
         batchEnds.clear();
         WalOptions options = new WalOptions(
-                Path.of("wal"), Path.of("snap"), SEGMENT_BYTES, 0, 0, true, () -> Bytes.EMPTY, () -> 0, (b, n) -> {});
+                Path.of("wal"),
+                Path.of("snap"),
+                SEGMENT_BYTES,
+                WalOptions.Retention.ALL,
+                true,
+                () -> Bytes.EMPTY,
+                Wal.Observer.NONE);
         long snapshot = 0;
         CrashingDisk snapshots = new CrashingDisk(random, true);
         snapshots.loseAtWrite(Integer.MAX_VALUE);

@@ -49,7 +49,13 @@ class WalTest {
 
     private WalOptions options(long segmentBytes) {
         return new WalOptions(
-                files, folder.resolve("snap"), segmentBytes, 2, 2, true, () -> Bytes.EMPTY, () -> 0, Wal.Observer.NONE);
+                files,
+                folder.resolve("snap"),
+                segmentBytes,
+                new WalOptions.Retention(2, 2),
+                true,
+                () -> Bytes.EMPTY,
+                Wal.Observer.NONE);
     }
 
     private Wal reopen() {
@@ -239,6 +245,37 @@ class WalTest {
         }
     }
 
+    @Test
+    void measuresWritesWithTheClockOfItsObserver() {
+        List<Long> durations = new ArrayList<>();
+        Wal.Observer observer = new Wal.Observer() {
+            private long nanos;
+
+            @Override
+            public long nowNanos() {
+                nanos += 5;
+                return nanos;
+            }
+
+            @Override
+            public void written(int bytes, long durationNanos) {
+                durations.add(durationNanos);
+            }
+        };
+        WalOptions observed = new WalOptions(
+                files,
+                folder.resolve("snap"),
+                SEGMENT_BYTES,
+                WalOptions.Retention.ALL,
+                true,
+                () -> Bytes.EMPTY,
+                observer);
+        try (Wal wal = Wal.create(observed, 7, 8)) {
+            wal.append(entries(1, 1), new HardState(2, 7, 0));
+        }
+        assertThat(durations).isNotEmpty().containsOnly(5L);
+    }
+
     /** A large write is split, so that no buffer has to hold all of it. */
     @Test
     void splitsLargeWrites() {
@@ -247,11 +284,9 @@ class WalTest {
                 files,
                 folder.resolve("snap"),
                 SEGMENT_BYTES,
-                0,
-                0,
+                WalOptions.Retention.ALL,
                 true,
                 () -> Bytes.EMPTY,
-                () -> 0,
                 (bytes, nanos) -> writes.add(bytes));
         List<Entry> entries = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.log.Wal;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LogMetrics implements Wal.Observer {
     private static final double NANOS_PER_SECOND = 1e9;
 
+    private final Clock clock;
     private final AtomicLong writtenBytes = new AtomicLong();
     private final Metrics.Histogram syncs;
     private final Metrics.Histogram writes;
@@ -22,7 +24,8 @@ final class LogMetrics implements Wal.Observer {
     private final Metrics.Histogram snapshotSyncs;
     private final Metrics.Histogram snapshots;
 
-    LogMetrics(Metrics metrics) {
+    LogMetrics(Clock clock, Metrics metrics) {
+        this.clock = clock;
         metrics.gauge("etcd_disk_wal_write_bytes_total", "Total number of bytes written in WAL.", () ->
                 (double) writtenBytes.get());
         syncs = seconds(
@@ -43,6 +46,11 @@ final class LogMetrics implements Wal.Observer {
 
     private static Metrics.Histogram seconds(Metrics metrics, String name, String help) {
         return metrics.histogram(name, help, Metrics.exponentialBuckets(0.001, 2, 14));
+    }
+
+    @Override
+    public long nowNanos() {
+        return clock.monotonicNanos();
     }
 
     @Override

@@ -20,12 +20,10 @@ final class Logs {
                 dataDir.wal(),
                 dataDir.snap(),
                 Wal.SEGMENT_BYTES,
-                storage.walsMax(),
-                storage.snapshotsMax(),
+                new WalOptions.Retention(storage.walsMax(), storage.snapshotsMax()),
                 !storage.unsafeNoSync(),
                 membership,
-                clock::monotonicNanos,
-                new LogMetrics(metrics));
+                new LogMetrics(clock, metrics));
         WalContent content = stored.content();
         if (content != null) {
             return Wal.open(options, content);

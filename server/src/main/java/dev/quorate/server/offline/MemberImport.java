@@ -320,8 +320,7 @@ public final class MemberImport implements AutoCloseable {
 
     private void writeLog(Identity identity, ConfState voters) {
         Bytes membership = V2StoreRecord.encode(identity.members(), identity.removed(), "");
-        WalOptions options = new WalOptions(
-                made.wal(), made.snap(), Wal.SEGMENT_BYTES, 0, 0, true, () -> membership, () -> 0, Wal.Observer.NONE);
+        WalOptions options = WalOptions.of(made.wal(), made.snap(), membership);
         try (Wal log = Wal.create(options, identity.memberId(), identity.clusterId())) {
             log.install(new Snapshot(new SnapshotMark(index, TERM, voters), membership));
         }

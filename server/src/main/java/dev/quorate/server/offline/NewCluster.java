@@ -68,16 +68,7 @@ record NewCluster(long memberId, long clusterId, List<Member> members) {
             ConfChange change = new ConfChange(0, ConfChange.Type.ADD_NODE, member.id(), MemberRecords.encode(member));
             entries.add(new Entry(TERM, entries.size() + 1L, EntryType.CONF_CHANGE, change.encode()));
         }
-        WalOptions options = new WalOptions(
-                dataDir.wal(),
-                dataDir.snap(),
-                Wal.SEGMENT_BYTES,
-                0,
-                0,
-                true,
-                () -> V2StoreRecord.encode(members, List.of(), ""),
-                () -> 0,
-                Wal.Observer.NONE);
+        WalOptions options = WalOptions.of(dataDir.wal(), dataDir.snap(), V2StoreRecord.encode(members, List.of(), ""));
         try (Wal log = Wal.create(options, memberId, clusterId)) {
             log.append(entries, new HardState(TERM, members.get(0).id(), lastIndex()));
             log.snapshot(new SnapshotMark(lastIndex(), TERM, ConfState.of(memberIds(), List.of())));

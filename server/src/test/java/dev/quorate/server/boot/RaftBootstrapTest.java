@@ -38,12 +38,10 @@ class RaftBootstrapTest {
                 Files.createDirectory(folder.resolve("wal")),
                 Files.createDirectory(folder.resolve("snap")),
                 64 << 10,
-                5,
-                5,
+                new WalOptions.Retention(5, 5),
                 false,
                 () -> Bytes.EMPTY,
-                () -> 0,
-                (bytes, nanos) -> {});
+                Wal.Observer.NONE);
     }
 
     private static Member member(long id) {
