@@ -231,58 +231,81 @@ final class Protos {
                         .setID(header.id())
                         .setUsername(header.username())
                         .setAuthRevision(header.authRevision()));
-        if (command instanceof Command.Range range) {
-            builder.setRange(of(range.request()));
-        } else if (command instanceof Command.Put put) {
-            builder.setPut(of(put.request()));
-        } else if (command instanceof Command.DeleteRange delete) {
-            builder.setDeleteRange(of(delete.request()));
-        } else if (command instanceof Command.Txn txn) {
-            builder.setTxn(of(txn.request()));
-        } else if (command instanceof Command.Compaction compaction) {
-            builder.setCompaction(CompactionRequest.newBuilder()
-                    .setRevision(compaction.request().revision())
-                    .setPhysical(compaction.request().physical()));
-        } else if (command instanceof Command.Alarm alarm) {
-            builder.setAlarm(AlarmRequest.newBuilder()
-                    .setAction(AlarmRequest.AlarmAction.valueOf(
-                            alarm.request().action().name()))
-                    .setMemberID(alarm.request().memberId())
-                    .setAlarm(AlarmType.valueOf(alarm.request().alarm().name())));
-        } else {
-            leaseOrMember(builder, command);
-        }
-        return builder.build();
+        return switch (command.kind()) {
+            case RANGE ->
+                builder.setRange(of(((Command.Range) command).request())).build();
+            case PUT -> builder.setPut(of(((Command.Put) command).request())).build();
+            case DELETE_RANGE ->
+                builder.setDeleteRange(of(((Command.DeleteRange) command).request()))
+                        .build();
+            case TXN -> builder.setTxn(of(((Command.Txn) command).request())).build();
+            case COMPACTION ->
+                builder.setCompaction(of((Command.Compaction) command)).build();
+            case ALARM -> builder.setAlarm(of((Command.Alarm) command)).build();
+            case LEASE_GRANT ->
+                builder.setLeaseGrant(of((Command.LeaseGrant) command)).build();
+            case LEASE_REVOKE ->
+                builder.setLeaseRevoke(of((Command.LeaseRevoke) command)).build();
+            case LEASE_CHECKPOINT ->
+                builder.setLeaseCheckpoint(of((Command.LeaseCheckpoint) command))
+                        .build();
+            case CLUSTER_VERSION_SET ->
+                builder.setClusterVersionSet(of((Command.ClusterVersionSet) command))
+                        .build();
+            case CLUSTER_MEMBER_ATTR_SET ->
+                builder.setClusterMemberAttrSet(of((Command.ClusterMemberAttrSet) command))
+                        .build();
+            case DOWNGRADE_INFO_SET ->
+                builder.setDowngradeInfoSet(of((Command.DowngradeInfoSet) command))
+                        .build();
+            default -> throw new IllegalArgumentException("no generated message for " + command);
+        };
     }
 
-    private static void leaseOrMember(InternalRaftRequest.Builder builder, Command<?> command) {
-        if (command instanceof Command.LeaseGrant grant) {
-            builder.setLeaseGrant(LeaseGrantRequest.newBuilder()
-                    .setTTL(grant.request().ttlSeconds())
-                    .setID(grant.request().id()));
-        } else if (command instanceof Command.LeaseRevoke revoke) {
-            builder.setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(revoke.id()));
-        } else if (command instanceof Command.LeaseCheckpoint checkpoint) {
-            LeaseCheckpointRequest.Builder request = LeaseCheckpointRequest.newBuilder();
-            checkpoint
-                    .checkpoints()
-                    .forEach(one -> request.addCheckpoints(LeaseCheckpoint.newBuilder()
-                            .setID(one.leaseId())
-                            .setRemainingTTL(one.remainingTtlSeconds())));
-            builder.setLeaseCheckpoint(request);
-        } else if (command instanceof Command.ClusterVersionSet set) {
-            builder.setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(set.version()));
-        } else if (command instanceof Command.ClusterMemberAttrSet set) {
-            builder.setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
-                    .setMemberID(set.memberId())
-                    .setMemberAttributes(
-                            Attributes.newBuilder().setName(set.name()).addAllClientUrls(set.clientUrls())));
-        } else if (command instanceof Command.DowngradeInfoSet set) {
-            builder.setDowngradeInfoSet(DowngradeInfoSetRequest.newBuilder()
-                    .setEnabled(set.enabled())
-                    .setVer(set.version()));
-        } else {
-            throw new IllegalArgumentException("no generated message for " + command);
-        }
+    private static CompactionRequest.Builder of(Command.Compaction compaction) {
+        return CompactionRequest.newBuilder()
+                .setRevision(compaction.request().revision())
+                .setPhysical(compaction.request().physical());
+    }
+
+    private static AlarmRequest.Builder of(Command.Alarm alarm) {
+        return AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.valueOf(
+                        alarm.request().action().name()))
+                .setMemberID(alarm.request().memberId())
+                .setAlarm(AlarmType.valueOf(alarm.request().alarm().name()));
+    }
+
+    private static LeaseGrantRequest.Builder of(Command.LeaseGrant grant) {
+        return LeaseGrantRequest.newBuilder()
+                .setTTL(grant.request().ttlSeconds())
+                .setID(grant.request().id());
+    }
+
+    private static LeaseRevokeRequest.Builder of(Command.LeaseRevoke revoke) {
+        return LeaseRevokeRequest.newBuilder().setID(revoke.id());
+    }
+
+    private static LeaseCheckpointRequest.Builder of(Command.LeaseCheckpoint checkpoint) {
+        LeaseCheckpointRequest.Builder request = LeaseCheckpointRequest.newBuilder();
+        checkpoint
+                .checkpoints()
+                .forEach(one -> request.addCheckpoints(
+                        LeaseCheckpoint.newBuilder().setID(one.leaseId()).setRemainingTTL(one.remainingTtlSeconds())));
+        return request;
+    }
+
+    private static ClusterVersionSetRequest.Builder of(Command.ClusterVersionSet set) {
+        return ClusterVersionSetRequest.newBuilder().setVer(set.version());
+    }
+
+    private static ClusterMemberAttrSetRequest.Builder of(Command.ClusterMemberAttrSet set) {
+        return ClusterMemberAttrSetRequest.newBuilder()
+                .setMemberID(set.memberId())
+                .setMemberAttributes(Attributes.newBuilder().setName(set.name()).addAllClientUrls(set.clientUrls()));
+    }
+
+    private static DowngradeInfoSetRequest.Builder of(Command.DowngradeInfoSet set) {
+        return DowngradeInfoSetRequest.newBuilder().setEnabled(set.enabled()).setVer(set.version());
     }
 }
