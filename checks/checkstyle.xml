@@ -17,7 +17,18 @@
       <property name="max" value="70"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF, COMPACT_CTOR_DEF"/>
     </module>
-    <!-- Records with more than seven components state the reason in a comment. -->
+    <module name="RecordComponentNumber"><property name="max" value="7"/></module>
+    <!-- A record may have more components if a comment directly above it states the reason. -->
+    <module name="SuppressWithNearbyCommentFilter">
+      <property name="commentFormat" value="More than seven components: \w+"/>
+      <property name="checkFormat" value="RecordComponentNumber"/>
+      <property name="influenceFormat" value="-1"/>
+    </module>
+    <module name="SuppressWithNearbyCommentFilter">
+      <property name="commentFormat" value="More than seven components: \w+"/>
+      <property name="checkFormat" value="RecordComponentNumber"/>
+      <property name="influenceFormat" value="1"/>
+    </module>
     <module name="ParameterNumber">
       <property name="max" value="7"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>

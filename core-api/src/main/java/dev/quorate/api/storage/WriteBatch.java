@@ -79,7 +79,6 @@ public final class WriteBatch {
      * @param valueLength length of the value in bytes
      * @return this batch
      */
-    @SuppressWarnings("checkstyle:ParameterNumber") // avoids an object per key and value
     public WriteBatch put(
             Bucket bucket, byte[] key, int keyOffset, int keyLength, byte[] value, int valueOffset, int valueLength) {
         entry(bucket, false, key, keyOffset, keyLength, valueLength);

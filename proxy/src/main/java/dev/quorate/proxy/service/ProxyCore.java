@@ -47,7 +47,7 @@ public final class ProxyCore implements ProxyServices {
      * @param self entry of this proxy in member lists; null for none
      * @param memberMetrics reads the metrics of a member
      */
-    // More than seven components: all parts of the proxy
+    // More than seven components: private; only the fields that the views of all callers share
     private record Parts(
             Upstream upstream,
             Timer timer,

@@ -209,7 +209,6 @@ final class RocksEngine implements StorageEngine {
         return read(plain, bucket, key, keyOffset, keyLength, into, intoOffset);
     }
 
-    @SuppressWarnings("checkstyle:ParameterNumber") // the parameters of the SPI, and the read options
     int read(ReadOptions how, Bucket bucket, byte[] key, int keyOffset, int keyLength, byte[] into, int intoOffset) {
         checkKnown(bucket);
         if (keyLength == 0) {
