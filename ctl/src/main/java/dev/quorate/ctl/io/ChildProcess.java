@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 /** Programs that commands start. They share standard output and standard error with this process. */
 @API(status = API.Status.INTERNAL)
 public final class ChildProcess {
-    /** Set by the launcher to the locale of the user, because it selects another one for itself. */
+    /** Holds the locale of the user. The launcher saves it before it sets a UTF-8 locale for the JVM. */
     private static final String LOCALE = "QUORATE_LC_ALL";
 
     private ChildProcess() {}

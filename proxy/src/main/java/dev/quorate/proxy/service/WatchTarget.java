@@ -29,7 +29,7 @@ record WatchTarget(String token, KeyRange range, boolean prevKv, List<WatchFilte
         return new WatchCreateRequest(range, revision, true, filters, prevKv, 0, false);
     }
 
-    /** Returns a text without the token, which must not reach a log. */
+    /** Omits the token, which must not be logged. */
     @Override
     public String toString() {
         return "WatchTarget[range=" + range + "]";

@@ -45,7 +45,7 @@ final class Elections {
 
     /**
      * Campaigns, unless this member is the leader, is not promotable, or has a committed configuration change to apply.
-     * In the last case it might request votes from the wrong members.
+     * Before that change is applied, it might request votes from the wrong members.
      */
     void campaignIfAllowed(Reason reason) {
         if (!state.isLeader() && state.isPromotable() && !state.log().hasUnappliedConfChange()) {

@@ -36,7 +36,7 @@ class InboundMessageFilterTest {
                         message(MessageType.HEARTBEAT, 3, LOCAL), // sender id of another member
                         message(MessageType.HEARTBEAT, PEER, 4), // to another member
                         message(MessageType.HUP, PEER, LOCAL), // local type
-                        message(MessageType.SNAPSHOT, PEER, LOCAL), // has a stream of its own
+                        message(MessageType.SNAPSHOT, PEER, LOCAL), // snapshots use a separate connection
                         forwarded));
 
         assertThat(receiver.batches).containsExactly(List.of(heartbeat, forwarded));

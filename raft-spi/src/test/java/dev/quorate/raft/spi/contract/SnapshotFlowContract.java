@@ -86,7 +86,7 @@ public abstract class SnapshotFlowContract {
         private final CountDownLatch started = new CountDownLatch(1);
         private final CountDownLatch allowed = new CountDownLatch(1);
         private final AtomicLong readBytes = new AtomicLong();
-        private final BlockingQueue<Boolean> received = new LinkedBlockingQueue<>(); // whether complete
+        private final BlockingQueue<Boolean> received = new LinkedBlockingQueue<>(); // true for each complete transfer
         private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
         @Override
