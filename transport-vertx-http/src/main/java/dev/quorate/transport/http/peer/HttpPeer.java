@@ -53,18 +53,14 @@ final class HttpPeer extends RemotePeer {
     protected void connect(List<PeerUrl> urls) {
         picker.update(urls);
         if (dialled) {
-            redialNow();
+            appendReader.redialNow();
+            messageReader.redialNow();
         } else {
             dialled = true;
             appendReader.dial();
             messageReader.dial();
             prober.start();
         }
-    }
-
-    private void redialNow() {
-        appendReader.redialNow();
-        messageReader.redialNow();
     }
 
     @Override
@@ -178,7 +174,8 @@ final class HttpPeer extends RemotePeer {
             messageWriter = writer;
         }
         log("established TCP streaming connection with remote peer", writer.type(), false);
-        redialNow();
+        appendReader.peerListens();
+        messageReader.peerListens();
         flush();
     }
 

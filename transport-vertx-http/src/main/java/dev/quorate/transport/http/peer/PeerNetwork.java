@@ -42,6 +42,9 @@ final class PeerNetwork {
     /** Limit for concurrent TLS handshakes, each of which may wait for a name server. */
     private static final int HANDSHAKES_MAX = 8;
 
+    /** A handshake may outlast a short dial timeout. The next attempt then uses its connection. */
+    private static final long HANDSHAKE_MILLIS_MIN = 10_000;
+
     private static final long REFUSAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Vertx vertx;
@@ -85,6 +88,8 @@ final class PeerNetwork {
                 .setTcpUserTimeout(TCP_USER_TIMEOUT_MILLIS)
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                 .setMaxChunkSize(CHUNK_BYTES_MAX)
+                .setSslHandshakeTimeout(Math.max(HANDSHAKE_MILLIS_MIN, dialTimeoutMillis))
+                .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setConnectTimeout((int) Math.min(Integer.MAX_VALUE, dialTimeoutMillis));
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.transport.http.peer;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -30,6 +31,7 @@ final class StreamReader {
     private final PeerNetwork network;
     private final IdentityHeaders identity;
     private @Nullable HttpClientRequest request;
+    private @Nullable Runnable secondConnect; // of the dial in progress; null once it has run
     private boolean dialling;
     private boolean connected;
     private boolean stopped;
@@ -56,13 +58,33 @@ final class StreamReader {
         }
     }
 
+    /**
+     * Called when the other member has dialled this one, which shows that it listens.
+     *
+     * <p>A dial that has no connection yet may have started earlier. It then hangs until its timeout, if a firewall has
+     * dropped it or a proxy has accepted it. So it gets a second connection attempt.
+     */
+    void peerListens() {
+        Runnable again = secondConnect;
+        secondConnect = null;
+        if (again != null) {
+            again.run();
+        } else {
+            redialNow();
+        }
+    }
+
     void dial() {
         if (stopped || dialling || connected) {
             return;
         }
         dialling = true;
         PeerUrl url = peer.picker().pick();
-        network.request(network.streams(), url, HttpMethod.GET, type.path() + identity.memberId())
+        Promise<HttpClientRequest> connection = Promise.promise();
+        secondConnect = () -> connect(url, connection);
+        connect(url, connection);
+        connection
+                .future()
                 .compose(opened -> {
                     request = opened;
                     identity.addTo(opened.headers());
@@ -83,6 +105,22 @@ final class StreamReader {
                         dialFailed(url, String.valueOf(response.cause().getMessage()));
                     } else {
                         handleResponse(url, response.result());
+                    }
+                });
+    }
+
+    /**
+     * Completes a promise with a connection, unless another attempt has completed it. Only the first connection sends
+     * the request, because the other member closes a stream when a new one arrives.
+     */
+    private void connect(PeerUrl url, Promise<HttpClientRequest> first) {
+        network.request(network.streams(), url, HttpMethod.GET, type.path() + identity.memberId())
+                .onComplete(attempt -> {
+                    if (!first.future().isComplete()) {
+                        secondConnect = null;
+                        first.handle(attempt);
+                    } else if (attempt.succeeded()) {
+                        attempt.result().exceptionHandler(reset -> {}).reset(); // returns it to the pool
                     }
                 });
     }
@@ -228,6 +266,7 @@ final class StreamReader {
 
     void stop() {
         stopped = true;
+        secondConnect = null;
         connected = false;
         if (redialTimer >= 0) {
             network.vertx().cancelTimer(redialTimer);
