@@ -54,6 +54,7 @@ final class PeerNetwork {
     private final PeerSockets sockets;
     private @Nullable HttpClient streams; // both are created on first use, because a single member needs neither
     private @Nullable HttpClient requests;
+    private volatile boolean closed;
     private long refusalLoggedNanos = Nanos.now() - REFUSAL_INTERVAL_NANOS; // confined to the event loop
 
     /**
@@ -158,6 +159,9 @@ final class PeerNetwork {
 
     /** Opens a request. Called on the event loop, where the future completes. */
     Future<HttpClientRequest> request(HttpClient client, PeerUrl url, HttpMethod method, String path) {
+        if (closed) {
+            return Future.failedFuture("the peer transport is closed");
+        }
         return client.request(new RequestOptions()
                 .setMethod(method)
                 .setServer(address(url))
@@ -186,7 +190,27 @@ final class PeerNetwork {
                 : SocketAddress.inetSocketAddress(url.port(), url.host());
     }
 
-    Future<Void> close() {
+    /**
+     * Ends the event loop, which closes all connections.
+     *
+     * <p>Does not wait for the clients. Vert.x 5.2 never finishes closing a client whose request has timed out while
+     * its connection is still being established: the pool fails that request a second time, which throws. Closing the
+     * clients first removes them from the resources for which {@link Vertx#close} waits.
+     */
+    synchronized Future<Void> close() {
+        closed = true;
+        closeInBackground(streams);
+        closeInBackground(requests);
         return vertx.close();
+    }
+
+    private static void closeInBackground(@Nullable HttpClient client) {
+        try {
+            if (client != null) {
+                client.close();
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("failed to close the connection pool of the peer transport", e);
+        }
     }
 }

@@ -6,9 +6,16 @@ import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransport;
+import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.raft.spi.contract.Recorder;
 import dev.quorate.raft.spi.contract.TlsConnectionContract;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -53,6 +60,31 @@ class HttpsPeerTransportTest extends TlsConnectionContract {
             for (Socket socket : hung) {
                 socket.close();
             }
+        }
+    }
+
+    /** A suspended member accepts connections, but completes no handshake. */
+    @Test
+    void closesWhileHandshakesOutlastTheirRequests() throws IOException {
+        PeerNetwork network =
+                new PeerNetwork(tls(), TimeUnit.MILLISECONDS.toNanos(100), PeerSockets.DEFAULTS, failure -> {});
+        try (ServerSocket suspended = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            PeerUrl url = PeerUrl.of("https://127.0.0.1:" + suspended.getLocalPort());
+            for (HttpClient client : List.of(network.streams(), network.requests())) {
+                Promise<HttpClientRequest> request = Promise.promise();
+                RequestOptions withoutTimeout = new RequestOptions()
+                        .setServer(SocketAddress.inetSocketAddress(url.port(), url.host()))
+                        .setHost(url.host())
+                        .setPort(url.port())
+                        .setSsl(true);
+                network.execute(() -> {
+                    client.request(withoutTimeout); // keeps the pool open, as overlapping requests do
+                    network.request(client, url, HttpMethod.GET, "/").onComplete(request);
+                });
+                await("timeout of the request", request.future()::failed);
+            }
+
+            await("end of the event loop", network.close()::succeeded);
         }
     }
 
