@@ -424,7 +424,7 @@ public final class Member {
     private CompletableFuture<Void> setInitialClusterVersion(ServiceSet set) {
         return set.versions
                 .update()
-                .thenCompose(looked -> set.delays.until(() ->
+                .thenCompose(updated -> set.delays.until(() ->
                         isStopped() || !state.membership().clusterVersion().isEmpty()));
     }
 

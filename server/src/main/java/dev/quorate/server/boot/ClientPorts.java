@@ -14,7 +14,7 @@ import java.util.ServiceLoader;
 
 /** Client listeners of a member, one per transport on the class path. Thread-safe. */
 final class ClientPorts implements AutoCloseable {
-    private final List<ApiTransport.Running> faces = new ArrayList<>();
+    private final List<ApiTransport.Running> transports = new ArrayList<>();
     private boolean closing;
 
     /**
@@ -40,9 +40,9 @@ final class ClientPorts implements AutoCloseable {
             throw new BootException("no transport is on the class path to listen on " + settings.clientUrls()
                     + ": add quorate-transport-grpc");
         }
-        for (ApiTransport face : found) {
+        for (ApiTransport transport : found) {
             try {
-                faces.add(face.prepare(services, settings, metrics, faults, stalls));
+                transports.add(transport.prepare(services, settings, metrics, faults, stalls));
             } catch (IOException e) {
                 throw failed(e);
             }
@@ -56,9 +56,9 @@ final class ClientPorts implements AutoCloseable {
      */
     synchronized void listen() {
         checkOpen();
-        for (ApiTransport.Running face : faces) {
+        for (ApiTransport.Running transport : transports) {
             try {
-                face.listen();
+                transport.listen();
             } catch (IOException e) {
                 throw failed(e);
             }
@@ -77,19 +77,21 @@ final class ClientPorts implements AutoCloseable {
 
     /** Returns the client URLs with the actual port numbers. */
     synchronized List<String> urls() {
-        return faces.stream().flatMap(face -> face.clientUrls().stream()).toList();
+        return transports.stream()
+                .flatMap(transport -> transport.clientUrls().stream())
+                .toList();
     }
 
     /** Stops accepting calls and waits briefly for calls in flight. */
     synchronized void drain() {
         closing = true;
-        faces.forEach(ApiTransport.Running::drain);
+        transports.forEach(ApiTransport.Running::drain);
     }
 
     /** Closes all connections. The member has failed pending calls before, so that clients receive the reason. */
     @Override
     public synchronized void close() {
         closing = true;
-        faces.forEach(ApiTransport.Running::close);
+        transports.forEach(ApiTransport.Running::close);
     }
 }

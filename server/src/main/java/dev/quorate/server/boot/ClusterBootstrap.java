@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * {@code server/etcdserver/api/membership/cluster.go}; the messages are those of etcd.
  *
  * @param identity ids of the member and its cluster
- * @param founders members that the first log entries add, by id; empty if this member receives its log from a leader
+ * @param initialMembers members that the first log entries add, by id; empty if this member receives its log from a
+ *     leader
  * @param known all known members
  */
-record ClusterBootstrap(Identity identity, List<Member> founders, List<Member> known) {
+record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Member> known) {
     /** Ids of a member and its cluster, unsigned. */
     record Identity(long memberId, long clusterId) {}
 
@@ -55,26 +56,28 @@ record ClusterBootstrap(Identity identity, List<Member> founders, List<Member> k
     }
 
     private static ClusterBootstrap ofNew(MemberConfig config, RemoteMembers others) {
-        ClusterBootstrap founding = ofNew(config);
-        long self = founding.identity.memberId();
+        ClusterBootstrap newCluster = ofNew(config);
+        long self = newCluster.identity.memberId();
         Optional<RemoteMembers.Found> found =
-                others.find(urlsOfOthers(founding.known, self), RemoteMembers.OPTIONAL_TIMEOUT_NANOS);
+                others.find(urlsOfOthers(newCluster.known, self), RemoteMembers.OPTIONAL_TIMEOUT_NANOS);
         boolean known = found.stream()
                 .flatMap(answer -> answer.members().stream())
                 .anyMatch(member -> member.id() == self && !member.clientUrls().isEmpty());
         if (known) {
             throw new BootException("member " + Long.toHexString(self) + " has already been bootstrapped");
         }
-        return founding;
+        return newCluster;
     }
 
     private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others) {
         InitialCluster cluster = cluster(config);
         checkLocalName(config, cluster);
         checkUnique(cluster);
-        List<Member> told = members(config, cluster);
+        List<Member> configured = members(config, cluster);
         RemoteMembers.Found found = others.find(
-                        urlsOfOthers(told, byName(told, config.name()).id()), RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                        urlsOfOthers(
+                                configured, byName(configured, config.name()).id()),
+                        RemoteMembers.REQUIRED_TIMEOUT_NANOS)
                 .orElseThrow(() -> new BootException(
                         "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
                                 + " the given URLs"));
@@ -82,7 +85,7 @@ record ClusterBootstrap(Identity identity, List<Member> founders, List<Member> k
             throw new BootException("cannot fetch cluster info from peer urls: failed to get raft cluster member(s)"
                     + " from the given URLs");
         }
-        List<Member> matched = match(told, found);
+        List<Member> matched = match(configured, found);
         Member self = byName(matched, config.name());
         others.checkVersion(found.members().stream()
                 .filter(member -> member.id() != self.id())
@@ -106,15 +109,15 @@ record ClusterBootstrap(Identity identity, List<Member> founders, List<Member> k
     }
 
     private static void checkAdvertised(MemberConfig config, InitialCluster cluster) {
-        List<String> told = cluster.members().getOrDefault(config.name(), List.of());
+        List<String> configured = cluster.members().getOrDefault(config.name(), List.of());
         List<String> advertised =
                 config.peers().advertiseUrls().stream().sorted().toList();
-        Optional<String> difference = UrlLists.difference(advertised, told);
+        Optional<String> difference = UrlLists.difference(advertised, configured);
         if (difference.isEmpty()) {
             return;
         }
         String all = String.join(",", advertised);
-        String missing = told.stream()
+        String missing = configured.stream()
                 .filter(url -> !advertised.contains(url))
                 .map(url -> config.name() + "=" + url)
                 .collect(Collectors.joining(","));
@@ -122,7 +125,8 @@ record ClusterBootstrap(Identity identity, List<Member> founders, List<Member> k
             throw new BootException("--initial-cluster has " + missing + " but missing from"
                     + " --initial-advertise-peer-urls=" + all + " (" + difference.get() + ")");
         }
-        String more = advertised.stream().filter(url -> !told.contains(url)).collect(Collectors.joining(","));
+        String more =
+                advertised.stream().filter(url -> !configured.contains(url)).collect(Collectors.joining(","));
         throw new BootException("--initial-advertise-peer-urls has " + more + " but missing from --initial-cluster="
                 + InitialCluster.of(config.name(), advertised));
     }

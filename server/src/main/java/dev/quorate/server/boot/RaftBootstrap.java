@@ -32,12 +32,12 @@ import java.util.TreeSet;
  */
 record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
     /** Creates the log of a new member. */
-    static RaftBootstrap of(ClusterBootstrap founding) {
-        if (founding.founders().isEmpty()) {
+    static RaftBootstrap of(ClusterBootstrap cluster) {
+        if (cluster.initialMembers().isEmpty()) {
             return new RaftBootstrap(new StoredLog(HardState.EMPTY, SnapshotMark.NONE, List.of()), List.of());
         }
         List<Entry> entries = new ArrayList<>();
-        for (Member member : founding.founders()) {
+        for (Member member : cluster.initialMembers()) {
             long index = 1L + entries.size();
             entries.add(change(1, index, ConfChange.Type.ADD_NODE, member.id(), MemberRecords.encode(member)));
         }

@@ -50,33 +50,33 @@ class ClusterBootstrapTest {
 
     @Test
     void derivesTheIdsThatEtcdDerives() {
-        ClusterBootstrap founding = found(member("b", B_URL, THREE));
-        assertThat(founding.identity()).isEqualTo(new ClusterBootstrap.Identity(B, CLUSTER));
-        assertThat(founding.founders()).extracting(Member::id).containsExactly(B, A, C);
-        assertThat(founding.founders()).extracting(Member::name).containsExactly("b", "a", "c");
+        ClusterBootstrap result = found(member("b", B_URL, THREE));
+        assertThat(result.identity()).isEqualTo(new ClusterBootstrap.Identity(B, CLUSTER));
+        assertThat(result.initialMembers()).extracting(Member::id).containsExactly(B, A, C);
+        assertThat(result.initialMembers()).extracting(Member::name).containsExactly("b", "a", "c");
     }
 
     @Test
     void derivesDifferentIdsFromDifferentTokens() {
-        ClusterBootstrap founding = found(member("b", B_URL, THREE).withCluster(cluster -> cluster.withToken("other")));
-        assertThat(founding.identity().clusterId()).isNotEqualTo(CLUSTER);
-        assertThat(founding.identity().memberId()).isNotEqualTo(B);
+        ClusterBootstrap result = found(member("b", B_URL, THREE).withCluster(cluster -> cluster.withToken("other")));
+        assertThat(result.identity().clusterId()).isNotEqualTo(CLUSTER);
+        assertThat(result.identity().memberId()).isNotEqualTo(B);
     }
 
     @Test
     void createsASingleMemberClusterByDefault() {
-        ClusterBootstrap founding = found(MemberConfig.DEFAULTS);
-        assertThat(founding.identity())
+        ClusterBootstrap result = found(MemberConfig.DEFAULTS);
+        assertThat(result.identity())
                 .isEqualTo(new ClusterBootstrap.Identity(0x8e9e05c52164694dL, 0xcdf818194e3a8c32L));
-        assertThat(founding.founders()).extracting(Member::name).containsExactly("default");
+        assertThat(result.initialMembers()).extracting(Member::name).containsExactly("default");
         assertThat(peers.asked).isEmpty();
     }
 
     @Test
     void takesSeveralUrlsOfAMember() {
-        ClusterBootstrap founding = found(member("a", "", "a=http://10.0.0.1:1,b=http://10.0.0.2:1,a=http://10.0.0.1:2")
+        ClusterBootstrap result = found(member("a", "", "a=http://10.0.0.1:1,b=http://10.0.0.2:1,a=http://10.0.0.1:2")
                 .withPeers(peers -> peers.withAdvertiseUrls(List.of("http://10.0.0.1:2", "http://10.0.0.1:1"))));
-        assertThat(founding.founders())
+        assertThat(result.initialMembers())
                 .filteredOn(member -> member.name().equals("a"))
                 .singleElement()
                 .satisfies(member ->
@@ -132,10 +132,10 @@ class ClusterBootstrapTest {
                         "[{\"id\":18446744073709551615,\"peerURLs\":[\"" + A_URL + "\"],\"name\":\"\"},"
                                 + " {\"id\":5,\"peerURLs\":[\"" + B_URL + "\"],\"name\":\"b\"}]")
                 .answer(B_URL, PeerCallNames.VERSION, 7, "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\"}");
-        ClusterBootstrap founding = found(joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL));
-        assertThat(founding.identity()).isEqualTo(new ClusterBootstrap.Identity(-1L, 7));
-        assertThat(founding.founders()).isEmpty();
-        assertThat(founding.known()).extracting(Member::id).containsExactly(5L, -1L);
+        ClusterBootstrap result = found(joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL));
+        assertThat(result.identity()).isEqualTo(new ClusterBootstrap.Identity(-1L, 7));
+        assertThat(result.initialMembers()).isEmpty();
+        assertThat(result.known()).extracting(Member::id).containsExactly(5L, -1L);
     }
 
     @Test
