@@ -379,6 +379,27 @@ class ProcessContractIT {
     }
 
     @Test
+    void doesNotLogThatItHasJoinedIfItIsStoppedWithoutAQuorum() throws IOException, InterruptedException {
+        int client = FreePort.next();
+        String peer = "http://127.0.0.1:" + FreePort.next();
+        ProcessBuilder command = new ProcessBuilder(
+                TestPrograms.quorate().toString(),
+                "--name=a",
+                "--data-dir=" + work.resolve("data"),
+                "--listen-client-urls=http://127.0.0.1:" + client,
+                "--advertise-client-urls=http://127.0.0.1:" + client,
+                "--listen-metrics-urls=http://127.0.0.1:" + FreePort.next(),
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=a=" + peer + ",b=http://127.0.0.1:" + FreePort.next());
+        try (ServerProcess server = ServerProcess.spawn(command, work, client)) {
+            server.awaitLine("serving metrics"); // the last step before it publishes itself
+            server.stop();
+            assertThat(server.log()).noneMatch(line -> line.contains("published local member"));
+        }
+    }
+
+    @Test
     void exitsLikeEtcdAfterSignals() throws IOException, InterruptedException {
         Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
         Path etcdWork = Files.createDirectories(work.resolve("real"));

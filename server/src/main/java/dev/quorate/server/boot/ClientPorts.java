@@ -65,7 +65,8 @@ final class ClientPorts implements AutoCloseable {
         }
     }
 
-    private void checkOpen() {
+    /** Throws a {@link BootException} if the member is closed. */
+    synchronized void checkOpen() {
         if (closing) {
             throw new BootException("the member was closed during start-up");
         }

@@ -349,6 +349,7 @@ public final class RunningMember implements AutoCloseable {
             if (failure.isDone()) {
                 return;
             }
+            clients.checkOpen(); // a member that is closed stops publishing itself
             steps.completed("join cluster");
             LOG.atInfo()
                     .addKeyValue("local-member-id", Long.toHexString(identity.memberId()))
