@@ -24,7 +24,7 @@ lines 1 etcdctl watch range/ --prefix --rev=4 --prev-kv -w json
 lines 1 etcdctl watch b a
 
 # Leases, locks and elections.
-lease=$(etcdctl lease grant 100 | tee /dev/stderr | cut -d' ' -f2)
+etcdctl lease grant 100 | tee grant.out; lease=$(cut -d' ' -f2 grant.out)
 etcdctl put leased x --lease=$lease
 etcdctl lease timetolive $lease --keys
 etcdctl lease keep-alive --once $lease

@@ -152,7 +152,7 @@ lines 3 etcdctl --user=ann:secret watch app/ --prefix --rev=2
 
 # Leases belong to nobody; their keys decide.
 etcdctl --user=root:123 endpoint hashkv
-lease=$(etcdctl --user=root:123 lease grant 100 | tee /dev/stderr | cut -d' ' -f2)
+etcdctl --user=root:123 lease grant 100 | tee grant.out; lease=$(cut -d' ' -f2 grant.out)
 etcdctl lease grant 100
 etcdctl --user=machine:x lease grant 100
 etcdctl --user=root:123 put other leased --lease=$lease
@@ -171,7 +171,7 @@ etcdctl --user=root:123 lease timetolive $lease --keys
 etcdctl --user=root:123 lease list
 etcdctl --user=root:123 lease revoke $lease
 etcdctl --user=bob:changed lease list
-own=$(etcdctl --user=bob:changed lease grant 100 | tee /dev/stderr | cut -d' ' -f2)
+etcdctl --user=bob:changed lease grant 100 | tee grant.out; own=$(cut -d' ' -f2 grant.out)
 etcdctl --user=bob:changed put app/9 leased --lease=$own
 etcdctl --user=ann:secret lease timetolive $own --keys
 etcdctl --user=ann:secret lease revoke $own
