@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.TxnRequest;
 import dev.quorate.raft.simulation.Rules;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.raft.spi.Entry;
@@ -58,16 +59,22 @@ final class ServerRules implements Rules {
         }
         for (Entry entry : message.entries()) {
             if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
-                Command<?> command = Commands.decode(entry.data()).command();
-                if (command instanceof Command.Put put) {
-                    repeated.add(put.request().value());
-                } else if (command instanceof Command.LeaseGrant grant) {
-                    repeatedGrants.add(grant.request().id());
-                } else if (command instanceof Command.Txn txn) {
-                    repeats(txn.request().success());
-                    repeats(txn.request().failure());
-                }
+                repeats(Commands.decode(entry.data()).command());
             }
+        }
+    }
+
+    private void repeats(Command<?> command) {
+        switch (command.kind()) {
+            case PUT -> repeated.add(((Command.Put) command).request().value());
+            case LEASE_GRANT ->
+                repeatedGrants.add(((Command.LeaseGrant) command).request().id());
+            case TXN -> {
+                TxnRequest txn = ((Command.Txn) command).request();
+                repeats(txn.success());
+                repeats(txn.failure());
+            }
+            default -> {}
         }
     }
 
