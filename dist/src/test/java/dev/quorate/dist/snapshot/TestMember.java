@@ -74,7 +74,7 @@ final class TestMember implements AutoCloseable {
                         new SystemTime(),
                         Metrics.NONE,
                         threads.timer(),
-                        threads.pool(),
+                        threads.pools(),
                         FORMAT,
                         null,
                         null,

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * caller. Thread-safe.
  */
 final class KvService implements Kv {
-    /** Ranges with more keys than this run on the read pool. */
+    /** Ranges with more keys than this run on the pool for long reads. */
     private static final long SHORT_RANGE_KEYS = 100;
 
-    /** Ranges of several keys run on the read pool if they may be larger than this. */
+    /** Ranges of several keys run on the pool for long reads if they may be larger than this. */
     private static final long SHORT_RANGE_BYTES = 512 << 10;
 
     private final MvccStore store;
@@ -275,7 +275,7 @@ final class KvService implements Kv {
     }
 
     private CompletableFuture<?> flush() {
-        return reads.readOnPool(() -> {
+        return reads.runMaintenance(() -> {
             engine.flush();
             return true;
         });

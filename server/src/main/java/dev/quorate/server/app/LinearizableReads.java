@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Consensus.ReadIndexListener;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class LinearizableReads {
     private final Consensus consensus;
     private final AppliedWaits waits;
     private final MvccStore store;
+    private final Pools pools;
     private final ReadExecutor executor;
     private final Metrics.Counter slow;
     private final Metrics.Counter failed;
@@ -43,7 +45,8 @@ final class LinearizableReads {
         this.consensus = consensus;
         this.waits = waits;
         this.store = store;
-        this.executor = new ReadExecutor(environment.pool());
+        this.pools = environment.pools();
+        this.executor = new ReadExecutor(pools.shortReads());
         this.faults = environment.faults();
         this.slow = metrics.counter(
                 "etcd_server_slow_read_indexes_total",
@@ -65,7 +68,7 @@ final class LinearizableReads {
      */
     <T> CompletableFuture<T> read(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
         CompletableFuture<T> response = new CompletableFuture<>();
-        Attempt<T> attempt = new Attempt<>(response, read, isShort);
+        Attempt<T> attempt = new Attempt<>(response, read, isShort, pools.longReads());
         if (!linearizable) {
             attempt.runOrSchedule();
             return response;
@@ -80,15 +83,17 @@ final class LinearizableReads {
         private final CompletableFuture<T> response;
         private final Supplier<T> read;
         private final Supplier<Boolean> isShort;
+        private final Executor pool;
 
         // Written only by the calling thread. Other threads only compare it with themselves.
         private @Nullable Thread caller = Thread.currentThread(); // null after readIndex has returned
         private boolean appliedInCall;
 
-        Attempt(CompletableFuture<T> response, Supplier<T> read, Supplier<Boolean> isShort) {
+        Attempt(CompletableFuture<T> response, Supplier<T> read, Supplier<Boolean> isShort, Executor pool) {
             this.response = response;
             this.read = read;
             this.isShort = isShort;
+            this.pool = pool;
         }
 
         @Override
@@ -145,6 +150,11 @@ final class LinearizableReads {
         }
 
         @Override
+        public Executor pool() {
+            return pool;
+        }
+
+        @Override
         public void run() {
             if (response.isDone()) {
                 return;
@@ -179,7 +189,7 @@ final class LinearizableReads {
     }
 
     /**
-     * Executes a long read of the local state on the read pool.
+     * Executes a long read of the local state on the pool for long reads.
      *
      * @param read the read; may throw an expected error
      * @param <T> type of the result
@@ -187,6 +197,19 @@ final class LinearizableReads {
      */
     <T> CompletableFuture<T> readOnPool(Supplier<T> read) {
         return read(false, read, () -> false);
+    }
+
+    /**
+     * Executes a task over the whole local store on the pool for maintenance.
+     *
+     * @param task the task; may throw an expected error
+     * @param <T> type of the result
+     * @return the result
+     */
+    <T> CompletableFuture<T> runMaintenance(Supplier<T> task) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        executor.execute(new Attempt<>(response, task, () -> false, pools.maintenance()));
+        return response;
     }
 
     /** Executes the next part of a read that has already started, on the thread of the caller. */

@@ -65,7 +65,7 @@ final class MaintenanceService implements Maintenance {
         this.consensus = replication.consensus();
         this.headers = headers;
         this.quota = state.support().quota();
-        this.pool = environment.pool();
+        this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
         this.transfers = transfers;
         this.defragmentations = defragmentations;
@@ -136,7 +136,7 @@ final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<HashResponse> hash() {
-        return reads.readOnPool(() -> {
+        return reads.runMaintenance(() -> {
             HashResponse response = hashes.time(store::hash);
             return new HashResponse(headers.at(response.header().revision()), response.hash());
         });
@@ -144,7 +144,7 @@ final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<HashKvResponse> hashKv(long revision) {
-        return reads.readOnPool(() -> {
+        return reads.runMaintenance(() -> {
             HashKvResponse response = revisionHashes.time(() -> store.hashKv(revision));
             return new HashKvResponse(
                     headers.at(response.header().revision()),

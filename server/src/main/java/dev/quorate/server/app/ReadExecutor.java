@@ -9,14 +9,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Executes reads whose read index is applied. Many reads become ready at once, on the apply thread or the Raft thread,
- * which must not be blocked. So a single task of the pool executes all short reads one after the other. Each long read
- * gets its own task. Thread-safe.
+ * which must not be blocked. So a single task executes all short reads one after the other. Each long read gets its own
+ * task, on another pool. Thread-safe.
  */
 final class ReadExecutor {
     /** Read to execute. Its methods never throw. */
     interface Read {
         /** Returns whether the read is short and served from memory. */
         boolean isShort();
+
+        /** Returns the pool that executes the read if it is not short. */
+        Executor pool();
 
         /** Executes the read. */
         void run();
@@ -25,20 +28,20 @@ final class ReadExecutor {
         void reject();
     }
 
-    private final Executor pool;
+    private final Executor shortReads;
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pending = new AtomicInteger();
 
-    ReadExecutor(Executor pool) {
-        this.pool = pool;
+    ReadExecutor(Executor shortReads) {
+        this.shortReads = shortReads;
     }
 
-    /** Executes a read on the pool, together with other reads that are ready. */
+    /** Executes a read together with other reads that are ready. */
     void add(Read read) {
         reads.add(read);
         if (pending.getAndIncrement() == 0) {
             try {
-                pool.execute(() -> drain(true));
+                shortReads.execute(() -> drain(true));
             } catch (RejectedExecutionException e) {
                 drain(false);
             }
@@ -64,7 +67,7 @@ final class ReadExecutor {
     /** Executes a read in its own task. */
     void execute(Read read) {
         try {
-            pool.execute(read::run);
+            read.pool().execute(read::run);
         } catch (RejectedExecutionException e) {
             read.reject();
         }

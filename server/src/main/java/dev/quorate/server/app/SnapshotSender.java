@@ -60,7 +60,7 @@ final class SnapshotSender {
             return CompletableFuture.failedFuture(new UnsupportedOperationException(
                     "no snapshot format is on the class path: add quorate-storage-bbolt"));
         }
-        return reads.readOnPool(() -> open(known));
+        return reads.runMaintenance(() -> open(known));
     }
 
     private SnapshotStream open(SnapshotFormat known) {

@@ -2,6 +2,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.api.platform.FaultHandler;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -15,7 +16,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timer, pool and other threads of a member, except those of the Raft log. Exceptions of tasks go to the
+ * Timers, pools and other threads of a member, except those of the Raft log. Exceptions of tasks go to the
  * {@link FaultHandler}, so tasks need no guard of their own. Thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
@@ -27,7 +28,9 @@ public final class Threads implements AutoCloseable {
     private final FaultHandler faults;
     private final Timer timer = new Timer("quorate-timer");
     private final Timer ticks = new Timer("quorate-tick");
-    private final ThreadPoolExecutor pool;
+    private final ThreadPoolExecutor shortReads;
+    private final ThreadPoolExecutor longReads;
+    private final ThreadPoolExecutor maintenance;
     private final ThreadPoolExecutor passwords;
 
     /**
@@ -38,7 +41,10 @@ public final class Threads implements AutoCloseable {
     public Threads(FaultHandler faults) {
         this.faults = faults;
         int cores = Runtime.getRuntime().availableProcessors();
-        pool = pool("quorate-read", Math.max(2, cores), POOL_QUEUE_MAX);
+        shortReads = pool("quorate-short-read", 1, POOL_QUEUE_MAX);
+        longReads = pool("quorate-long-read", Math.max(2, cores), POOL_QUEUE_MAX);
+        // At least two threads, so that a hash or a snapshot can run during a defragmentation.
+        maintenance = pool("quorate-maintenance", Math.max(2, cores / 2), POOL_QUEUE_MAX);
         passwords = pool("quorate-password", Math.max(1, cores / 2), PASSWORD_QUEUE_MAX);
     }
 
@@ -102,12 +108,12 @@ public final class Threads implements AutoCloseable {
     }
 
     /**
-     * Returns the pool for long-running tasks.
+     * Returns the pools for reads and maintenance.
      *
-     * @return runs tasks on as many threads as there are cores; rejects them when its queue is full
+     * @return pools that share no thread
      */
-    public Executor pool() {
-        return pool;
+    public Pools pools() {
+        return new Pools(shortReads, longReads, maintenance);
     }
 
     /**
@@ -133,19 +139,22 @@ public final class Threads implements AutoCloseable {
     }
 
     /**
-     * Shuts the executors down and waits for running tasks, at most {@value #CLOSE_SECONDS_MAX} s each for timer and
-     * pool. Does not interrupt tasks, because an interrupt would close their files.
+     * Shuts the executors down and waits for running tasks, at most {@value #CLOSE_SECONDS_MAX} s for the timer and for
+     * each of the {@link #pools}. Does not interrupt tasks, because an interrupt would close their files.
      */
     @Override
     public void close() {
         timer.shutdown();
         ticks.shutdown();
-        pool.shutdown();
+        shortReads.shutdown();
+        longReads.shutdown();
+        maintenance.shutdown();
         passwords.shutdown();
         boolean interrupted = false;
         try {
-            timer.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-            pool.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            for (ThreadPoolExecutor executor : List.of(timer, shortReads, longReads, maintenance)) {
+                executor.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException e) {
             interrupted = true;
         }

@@ -180,7 +180,7 @@ public final class RunningMember implements AutoCloseable {
                         clock,
                         metrics,
                         threads.timer(),
-                        threads.pool(),
+                        threads.pools(),
                         format,
                         CredentialSetup.load(config.service().auth(), threads.passwords()),
                         openAuditLog(threads),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Threads on which key requests run: short reads on the thread of the caller, which may be an event loop; long reads
- * and flushes on the read pool.
+ * Threads on which requests run: short reads on the thread of the caller, which may be an event loop; long reads and
+ * maintenance on pools.
  */
 class KvServiceTest {
     private static final Bytes KEY = Bytes.utf8("a");
@@ -87,11 +88,22 @@ class KvServiceTest {
         get(kv.put(PutRequest.of(KEY, KEY)));
         get(kv.compact(new CompactionRequest(3, true)));
         assertThat(test.flushesOnPool).containsExactly(true);
+        assertThat(test.pooled).endsWith("maintenance");
+    }
+
+    @Test
+    void keepsMaintenanceOffThePoolsOfReads() {
+        Maintenance maintenance = test.services().maintenance();
+        test.pooled.clear();
+        get(maintenance.hash());
+        get(maintenance.hashKv(0));
+        get(maintenance.defragment());
+        assertThat(test.pooled).containsExactly("maintenance", "maintenance", "maintenance");
     }
 
     private int pooledTasksOf(List<Compare> compares, RequestOp... operations) {
-        int before = test.pooled.get();
+        int before = test.pooled.size();
         get(test.services().kv().txn(new TxnRequest(compares, List.of(operations), List.of(operations))));
-        return test.pooled.get() - before;
+        return test.pooled.size() - before;
     }
 }

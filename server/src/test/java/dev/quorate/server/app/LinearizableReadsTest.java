@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 /** Thread on which a read runs, and its order relative to the Raft mailbox. */
 class LinearizableReadsTest {
     private final List<String> events = new ArrayList<>();
-    private final Queue<Runnable> pool = new ArrayDeque<>();
+    private final Queue<Runnable> shortReads = new ArrayDeque<>();
+    private final Queue<Runnable> longReads = new ArrayDeque<>();
+    private final Queue<Runnable> maintenance = new ArrayDeque<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final AppliedWaits waits = new AppliedWaits(4 * AppliedWaits.INTERVAL_MILLIS);
     private boolean confirms = true;
@@ -63,7 +65,7 @@ class LinearizableReadsTest {
                     },
                     Metrics.NONE,
                     new ScheduledThreadPoolExecutor(0),
-                    pool::add,
+                    new Pools(shortReads::add, longReads::add, maintenance::add),
                     null,
                     null,
                     null,
@@ -78,7 +80,7 @@ class LinearizableReadsTest {
         waits.advance(1);
         assertThat(read()).isCompletedWithValue(true);
         assertThat(events).containsExactly("mailbox begins", "mailbox ends", "read");
-        assertThat(pool).isEmpty();
+        assertThat(shortReads).isEmpty();
     }
 
     @Test
@@ -88,7 +90,7 @@ class LinearizableReadsTest {
         CompletableFuture<Boolean> answer = read();
         pendingReadIndexes.remove().confirmed(1); // by the same thread, which processes the mailbox for another request
         assertThat(answer).isNotDone();
-        pool.remove().run();
+        shortReads.remove().run();
         assertThat(answer).isCompletedWithValue(true);
     }
 
@@ -97,8 +99,25 @@ class LinearizableReadsTest {
         CompletableFuture<Boolean> answer = read();
         waits.advance(1);
         assertThat(answer).isNotDone();
-        pool.remove().run();
+        shortReads.remove().run();
         assertThat(answer).isCompletedWithValue(true);
+    }
+
+    @Test
+    void eachKindOfTaskCompletesWhileSlowerKindsWait() {
+        CompletableFuture<Boolean> hash = reads.runMaintenance(() -> true);
+        CompletableFuture<Boolean> range = reads.read(true, () -> true, () -> false);
+        CompletableFuture<Boolean> get = read();
+        waits.advance(1);
+
+        shortReads.remove().run();
+        assertThat(get).isCompleted();
+        assertThat(range).isNotDone();
+        longReads.remove().run();
+        assertThat(range).isCompleted();
+        assertThat(hash).isNotDone();
+        maintenance.remove().run();
+        assertThat(hash).isCompleted();
     }
 
     @Test
@@ -107,7 +126,7 @@ class LinearizableReadsTest {
         CompletableFuture<Boolean> answer = reads.readOnPool(() -> {
             throw planted;
         });
-        pool.remove().run();
+        longReads.remove().run();
         assertThat(answer).isCompletedExceptionally();
         assertThat(failures).isEmpty();
     }
@@ -126,7 +145,7 @@ class LinearizableReadsTest {
         pendingReadIndexes.remove().confirmed(1);
         CompletableFuture<Boolean> next = read();
         pendingReadIndexes.remove().confirmed(1);
-        pool.remove().run();
+        shortReads.remove().run();
         assertThat(failures).containsExactly(planted);
         assertThat(broken).isCompletedExceptionally();
         assertThat(next).isCompletedWithValue(true);

@@ -29,7 +29,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ final class TestMember implements AutoCloseable {
     final FakePeers peers = new FakePeers();
     final CountedMetrics metrics = new CountedMetrics();
     final CompletableFuture<Throwable> fault = new CompletableFuture<>();
-    final AtomicInteger pooled = new AtomicInteger(); // number of tasks executed by the pool
+    final List<String> pooled = new CopyOnWriteArrayList<>(); // name of the pool of each executed task
     final List<Boolean> flushesOnPool = new CopyOnWriteArrayList<>(); // one per flush of storage
     private final ThreadLocal<Boolean> onPool = ThreadLocal.withInitial(() -> false);
     private final AtomicLong nanos = new AtomicLong(1_000_000_000_000L);
@@ -110,15 +109,21 @@ final class TestMember implements AutoCloseable {
                 engine,
                 ReceivedSnapshots.temporary(Path.of("nowhere"), null),
                 settings(change),
-                new Environment(
-                        clock, metrics, threads.timer(), this::runPooled, null, CREDENTIALS, null, fault::complete),
+                new Environment(clock, metrics, threads.timer(), pools(), null, CREDENTIALS, null, fault::complete),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
         member.join(log);
     }
 
-    private void runPooled(Runnable task) {
-        pooled.incrementAndGet();
+    private Pools pools() {
+        return new Pools(
+                task -> runPooled("short reads", task),
+                task -> runPooled("long reads", task),
+                task -> runPooled("maintenance", task));
+    }
+
+    private void runPooled(String pool, Runnable task) {
+        pooled.add(pool);
         onPool.set(true);
         try {
             task.run();

@@ -19,6 +19,7 @@ import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.server.app.Environment;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.Pools;
 import dev.quorate.server.boot.MemberAssembly;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
@@ -80,7 +81,15 @@ final class ServerProcess extends SimulatedProcess {
         MemberAssembly assembly = MemberAssembly.restore(
                 settings.of(memberId()),
                 new MemberAssembly.Ports(
-                        new Environment(host.clock(), Metrics.NONE, timer, pool::add, FORMAT, null, null, this::failed),
+                        new Environment(
+                                host.clock(),
+                                Metrics.NONE,
+                                timer,
+                                new Pools(pool::add, pool::add, pool::add),
+                                FORMAT,
+                                null,
+                                null,
+                                this::failed),
                         store,
                         received,
                         new Peers(transport, calls),
