@@ -18,6 +18,7 @@
 
   <modules>
     <module>core-api</module>
+    <module>files</module>
     <module>core-mvcc</module>
     <module>raft-spi</module>
     <module>raft-impl</module>
@@ -111,6 +112,7 @@
 
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-mvcc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

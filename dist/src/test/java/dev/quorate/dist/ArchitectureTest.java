@@ -35,6 +35,7 @@ class ArchitectureTest {
             List.of("java..", "javax.net..", "org.jspecify..", "org.apiguardian..");
     private static final String API = "dev.quorate.api..";
     private static final String BYTES = "dev.quorate.api.bytes";
+    private static final String FILES = "dev.quorate.files";
     private static final String URLS = "dev.quorate.api.url";
     private static final String SPI = "dev.quorate.raft.spi";
     private static final String SLF4J = "org.slf4j..";
@@ -71,6 +72,7 @@ class ArchitectureTest {
         return Stream.of(
                 new Line(List.of(BYTES), List.of(), 4),
                 new Line(List.of(API), List.of(), 80),
+                new Line(List.of(FILES), List.of(), 1),
                 new Line(CORE, List.of(API), 60),
                 new Line(List.of(SPI), List.of(BYTES, URLS), 12),
                 new Line(List.of("dev.quorate.raft.core.quorum"), List.of(), 4),
@@ -82,20 +84,25 @@ class ArchitectureTest {
                         List.of("dev.quorate.raft.core"),
                         List.of("dev.quorate.raft.core.quorum", "dev.quorate.raft.core.tracker", SPI, BYTES),
                         20),
-                new Line(List.of("dev.quorate.raft.log"), List.of(SPI, BYTES, SLF4J, "com.sun.nio.file"), 12),
+                new Line(List.of("dev.quorate.raft.log"), List.of(SPI, BYTES, FILES, SLF4J, "com.sun.nio.file"), 12),
                 new Line(
                         List.of("dev.quorate.raft.node"),
                         List.of(SPI, BYTES, SLF4J, "dev.quorate.raft.core", "dev.quorate.raft.log"),
                         5),
                 new Line(List.of("dev.quorate.recipe"), List.of(API), 5),
                 new Line(List.of("dev.quorate.keys.v2"), List.of(API), 20),
-                new Line(List.of("dev.quorate.server.transfer"), List.of("dev.quorate.schema", API, SPI, SLF4J), 3),
+                new Line(
+                        List.of("dev.quorate.server.transfer"),
+                        List.of("dev.quorate.schema", API, FILES, SPI, SLF4J),
+                        3),
                 new Line(List.of("dev.quorate.server.config"), List.of(API), 8),
                 new Line(List.of("dev.quorate.server.password"), List.of(API, "javax.crypto.."), 4),
                 new Line(
-                        List.of("dev.quorate.server.backup"), List.of(API, SPI, SLF4J, "dev.quorate.server.config"), 3),
+                        List.of("dev.quorate.server.backup"),
+                        List.of(API, FILES, SPI, SLF4J, "dev.quorate.server.config"),
+                        3),
                 new Line(List.of("dev.quorate.server.corruption"), List.of("dev.quorate.schema", API, SLF4J), 5),
-                new Line(List.of("dev.quorate.server.audit"), List.of(API, SLF4J), 10),
+                new Line(List.of("dev.quorate.server.audit"), List.of(API, FILES, SLF4J), 10),
                 new Line(
                         List.of("dev.quorate.server.app"),
                         with(
@@ -117,6 +124,7 @@ class ArchitectureTest {
                                 API,
                                 SPI,
                                 SLF4J,
+                                FILES,
                                 "dev.quorate.raft..",
                                 "dev.quorate.server.app",
                                 "dev.quorate.server.audit",
@@ -141,14 +149,15 @@ class ArchitectureTest {
                                 "dev.quorate.server.offline",
                                 "com.fasterxml.jackson.core.."),
                         25),
-                new Line(List.of("dev.quorate.storage.h2"), List.of(API, "org.h2.."), 8),
-                new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, "org.rocksdb.."), 7),
-                new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, "com.sun.jna.."), 30),
+                new Line(List.of("dev.quorate.storage.h2"), List.of(API, FILES, "org.h2.."), 8),
+                new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
+                new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
                 new Line(
                         List.of("dev.quorate.security"),
                         List.of(
                                 API,
                                 SLF4J,
+                                FILES,
                                 "org.bouncycastle..",
                                 "at.favre.lib.crypto.bcrypt",
                                 "org.jose4j..",
@@ -293,6 +302,7 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.tool"),
                         List.of(
                                 API,
+                                FILES,
                                 "dev.quorate.ctl.browse",
                                 "dev.quorate.ctl.line",
                                 "dev.quorate.ctl.offline",
@@ -312,6 +322,7 @@ class ArchitectureTest {
                                 API,
                                 "dev.quorate.ctl..",
                                 "dev.quorate.migrate..",
+                                FILES,
                                 "dev.quorate.server.boot",
                                 "dev.quorate.server.offline"),
                         8));

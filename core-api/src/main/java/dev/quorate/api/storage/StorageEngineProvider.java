@@ -64,4 +64,19 @@ public interface StorageEngineProvider {
             Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         return open(directory, buckets, commits);
     }
+
+    /**
+     * Opens an existing store for reading only. No file is created, changed or removed, even if the store was not
+     * closed cleanly. The engine's {@code write} and {@code compact} throw {@link IllegalStateException}.
+     *
+     * <p>The default calls {@link #open(Path, List)}, so an engine without a read-only mode may change its files.
+     *
+     * @param directory directory of the store
+     * @param buckets all buckets that will be read
+     * @return the store, with the rows that {@link #open(Path, List)} would find
+     * @throws StorageException if there is no store, or if its files are damaged, locked, or of another engine
+     */
+    default StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
+        return open(directory, buckets);
+    }
 }

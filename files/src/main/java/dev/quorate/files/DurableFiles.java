@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.files;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates private files, syncs directories, replaces files atomically and locks them.
+ *
+ * <p>Each method asks the file system of its path what it supports. Without POSIX attributes, as on Windows, a new file
+ * inherits the access rules of its directory, and directories are not synced, because they cannot be opened.
+ */
+@API(status = API.Status.INTERNAL)
+public final class DurableFiles {
+    private DurableFiles() {}
+
+    /** Creates a directory and its missing parents, durably and for the owner only. An existing one stays as it is. */
+    public static void createPrivateDirectories(Path folder) throws IOException {
+        if (Files.isDirectory(folder)) {
+            return;
+        }
+        Path parent = folder.toAbsolutePath().getParent();
+        if (parent != null) {
+            createPrivateDirectories(parent);
+        }
+        Files.createDirectories(folder, permissions(folder, "rwx------"));
+        syncParent(folder);
+    }
+
+    /** Opens a file. If the options create it, only the owner can read and write it. */
+    public static FileChannel openPrivate(Path file, OpenOption... options) throws IOException {
+        return FileChannel.open(file, Set.of(options), permissions(file, "rw-------"));
+    }
+
+    /** Creates an empty file that only the owner can read and write. Fails if the file exists. */
+    public static void createPrivateFile(Path file) throws IOException {
+        Files.createFile(file, permissions(file, "rw-------"));
+    }
+
+    private static FileAttribute<?>[] permissions(Path path, String mode) {
+        return isPosix(path)
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
+                : new FileAttribute<?>[0];
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    /** Makes the entries of a directory durable. */
+    public static void syncDirectory(Path folder) throws IOException {
+        if (isPosix(folder)) {
+            try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
+                entries.force(true);
+            }
+        }
+    }
+
+    private static void syncParent(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null) {
+            syncDirectory(parent);
+        }
+    }
+
+    /**
+     * Renames a file or a directory atomically and durably. Replaces an existing file. The content of the source must
+     * be durable already.
+     */
+    public static void replace(Path source, Path target) throws IOException {
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        syncParent(target);
+        if (!source.resolveSibling(target.getFileName()).equals(target)) {
+            syncParent(source);
+        }
+    }
+
+    /** Writes a private file by way of {@code NAME.tmp}. After a crash, the file has the old or the new content. */
+    public static void write(Path file, byte[] content) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        try (FileChannel channel = openPrivate(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            ByteBuffer data = ByteBuffer.wrap(content);
+            while (data.hasRemaining()) {
+                channel.write(data);
+            }
+            channel.force(true);
+        }
+        replace(temporary, file);
+    }
+
+    /** Deletes a file, or a directory with its content, if it exists. Deletes links and does not follow them. */
+    public static void deleteTree(Path root) throws IOException {
+        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        Files.walkFileTree(root, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.delete(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
+                if (failure != null) {
+                    throw failure;
+                }
+                Files.delete(folder);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    /**
+     * Locks a whole file until the channel is closed. On POSIX systems, a process also loses the lock when it closes
+     * any other channel of the file.
+     *
+     * @param file open for reading if the lock is shared, else for writing
+     * @param shared whether other processes may hold shared locks too
+     * @return false if this process or another one holds a conflicting lock
+     */
+    public static boolean tryLock(FileChannel file, boolean shared) throws IOException {
+        try {
+            return file.tryLock(0, Long.MAX_VALUE, shared) != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+}
