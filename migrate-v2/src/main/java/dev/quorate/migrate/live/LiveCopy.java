@@ -42,7 +42,7 @@ public final class LiveCopy {
     private static final long RETRY_MILLIS = 1_000;
     private static final int RETRIES_MAX = 60;
 
-    private final V2Client source;
+    private final V2Source source;
     private final LiveTarget target;
     private final Bytes prefix;
     private final TtlMode ttl;
@@ -61,7 +61,7 @@ public final class LiveCopy {
      *     when it is stopped
      */
     public LiveCopy(List<URI> endpoints, LiveTarget target, Bytes prefix, TtlMode ttl) {
-        this.source = new V2Client(endpoints);
+        this.source = new V2Source(endpoints);
         this.target = target;
         this.prefix = prefix;
         this.ttl = ttl;

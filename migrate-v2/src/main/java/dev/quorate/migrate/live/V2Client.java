@@ -1,282 +1,234 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.migrate.live;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quorate.api.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.Base64;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client of the v2 API. Uses the next endpoint after a failure. Thread-safe.
+ * HTTP client of the v2 API. Thread-safe.
  *
- * <p>Each event needs a request of its own: a stream that begins in the past has only its first event. Source: etcd
- * v3.4.45, {@code etcdserver/api/v2store/watcher_hub.go}.
+ * <p>A request goes to the next endpoint if no connection is established. A {@code GET} also does so after a later
+ * failure; a write does not, because it may have taken effect.
  */
-final class V2Client {
-    private static final JsonFactory JSON = new JsonFactoryBuilder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(Integer.MAX_VALUE)
-                    .maxNestingDepth(Integer.MAX_VALUE)
-                    .build())
-            .build();
+@API(status = API.Status.INTERNAL)
+public final class V2Client {
     private static final int CONNECT_MILLIS = 5_000;
-    private static final int READ_MILLIS = 60_000;
-    private static final int EVENT_INDEX_CLEARED = 401;
-    private static final int KEY_NOT_FOUND = 100;
+    private static final String HEX = "0123456789ABCDEF";
 
     private final List<URI> endpoints;
+    private final @Nullable String credentials;
+    private final @Nullable SSLContext tls;
     private volatile int current;
 
-    V2Client(List<URI> endpoints) {
+    /**
+     * Creates a client. Opens no connection.
+     *
+     * @param endpoints URLs with the scheme {@code http} or {@code https}
+     * @param credentials {@code user:password} for basic authentication; if null, the user info of each URL
+     * @param tls context for {@code https}; if null, that of the JVM
+     * @throws IllegalArgumentException if an endpoint is not such a URL
+     */
+    public V2Client(List<URI> endpoints, @Nullable String credentials, @Nullable SSLContext tls) {
+        for (URI endpoint : endpoints) {
+            String scheme = endpoint.getScheme();
+            if (!("http".equalsIgnoreCase(scheme) || "https".equalsIgnoreCase(scheme))
+                    || endpoint.getRawAuthority() == null) {
+                throw new IllegalArgumentException("the address "
+                        + endpoint.toString().replaceFirst("[^/]*@", "") + " is not of the form http://host:port");
+            }
+        }
         this.endpoints = List.copyOf(endpoints);
+        this.credentials = credentials;
+        this.tls = tls;
     }
 
-    /** Response with an error of the v2 API. */
-    private static final class V2Exception extends IOException {
-        private static final long serialVersionUID = 1L;
+    /** Request for a key. Not thread-safe. */
+    public static final class Request {
+        private final String method;
+        private final Bytes key;
+        private final Map<String, Bytes> query = new LinkedHashMap<>();
+        private final Map<String, Bytes> form = new LinkedHashMap<>();
+        private int limitMillis;
 
-        private final int code;
-        private final long index;
+        /**
+         * Creates a request without parameters and without a time limit.
+         *
+         * @param method {@code GET}, {@code PUT}, {@code POST} or {@code DELETE}
+         * @param key path below {@code /v2/keys}, not escaped; the leading slash is optional
+         */
+        public Request(String method, Bytes key) {
+            this.method = method;
+            this.key = key;
+        }
 
-        V2Exception(int code, String message, long index) {
-            super(message);
-            this.code = code;
-            this.index = index;
+        /** Sets a parameter of the URL. */
+        public Request query(String name, Bytes value) {
+            query.put(name, value);
+            return this;
+        }
+
+        /** Sets a parameter of the URL. */
+        public Request query(String name, String value) {
+            return query(name, Bytes.utf8(value));
+        }
+
+        /** Sets a parameter of the body of a {@code PUT} or {@code POST}. */
+        public Request form(String name, Bytes value) {
+            form.put(name, value);
+            return this;
+        }
+
+        /** Sets a parameter of the body of a {@code PUT} or {@code POST}. */
+        public Request form(String name, String value) {
+            return form(name, Bytes.utf8(value));
+        }
+
+        /** Sets the longest wait for a connection and for each part of the response. Zero suits a long poll. */
+        public Request limit(Duration limit) {
+            limitMillis =
+                    (int) Math.min(Integer.MAX_VALUE, limit.plusNanos(999_999).toMillis());
+            return this;
+        }
+
+        /** Returns path and query, escaped. Segments {@code .} and {@code ..} do not lead out of the key space. */
+        private String target() {
+            String path = URI.create("/" + escape(key, "/").replaceFirst("^/+", ""))
+                    .normalize()
+                    .getRawPath()
+                    .replaceFirst("^(/\\.\\.(?=/|$))+", "");
+            return "/v2/keys" + path + (query.isEmpty() ? "" : "?" + encode(query));
         }
     }
 
-    /** No event has arrived for a while. */
-    private static final class IdleException extends IOException {
-        private static final long serialVersionUID = 1L;
+    /**
+     * Response with any status.
+     *
+     * @param headers first value of each header; names are compared without regard to case
+     * @param body empty if the server has ended a long poll without an event
+     */
+    public record Response(int status, Map<String, String> headers, Bytes body) {}
+
+    /** Reads a response while it arrives. Called again if the request goes to another endpoint. */
+    interface Reader<T> {
+        T read(int status, Map<String, String> headers, InputStream body) throws IOException;
     }
 
-    private interface Reader<T> {
-        T read(HttpURLConnection connection, JsonParser body) throws IOException;
+    /**
+     * Sends a request and reads the whole response.
+     *
+     * @throws IOException if no endpoint answers; its cause is the failure of the last one
+     */
+    public Response send(Request request) throws IOException {
+        return send(
+                request, (status, headers, body) -> new Response(status, headers, Bytes.copyOf(body.readAllBytes())));
     }
 
-    /** Sends a request to each endpoint until one answers. */
-    private <T> T get(String query, Reader<T> reader) throws IOException {
+    <T> T send(Request request, Reader<T> reader) throws IOException {
         IOException failure = new IOException("there is no endpoint");
+        int first = current;
         for (int i = 0; i < endpoints.size(); i++) {
+            int number = (first + i) % endpoints.size();
+            URI endpoint = endpoints.get(number);
+            boolean reads = request.method.equals("GET");
+            boolean connected = false;
             try {
-                return get(endpoints.get(current), query, reader);
-            } catch (V2Exception | IdleException e) {
-                throw e;
+                HttpURLConnection connection = connect(endpoint, request);
+                connected = true;
+                return exchange(connection, request, reader);
             } catch (IOException e) {
                 failure = new IOException(
-                        "cannot read from " + endpoints.get(current).getAuthority() + ": " + e, e);
-                current = (current + 1) % endpoints.size();
+                        (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": " + e, e);
+                current = (number + 1) % endpoints.size();
+                if (connected && !reads) {
+                    break;
+                }
             }
         }
         throw failure;
     }
 
-    private static <T> T get(URI endpoint, String query, Reader<T> reader) throws IOException {
-        URI address = endpoint.resolve("/v2/keys/?" + query);
+    /** Returns host and port, without a password. */
+    private static String host(URI endpoint) {
+        String authority = endpoint.getRawAuthority();
+        return authority.substring(authority.lastIndexOf('@') + 1);
+    }
+
+    private HttpURLConnection connect(URI endpoint, Request request) throws IOException {
+        URI address = URI.create(endpoint.getScheme() + "://" + host(endpoint) + request.target());
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(READ_MILLIS);
-        String user = endpoint.getUserInfo();
+        if (tls != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(tls.getSocketFactory());
+        }
+        connection.setRequestMethod(request.method);
+        connection.setConnectTimeout(
+                request.limitMillis == 0 ? CONNECT_MILLIS : Math.min(CONNECT_MILLIS, request.limitMillis));
+        connection.setReadTimeout(request.limitMillis);
+        String authority = endpoint.getAuthority(); // also has the user info if the host has an underscore
+        int at = authority.lastIndexOf('@');
+        String user = credentials != null || at < 0 ? credentials : authority.substring(0, at);
         if (user != null) {
-            String encoded = Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
-            connection.setRequestProperty("Authorization", "Basic " + encoded);
+            connection.setRequestProperty(
+                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)));
         }
-        boolean failed = connection.getResponseCode() >= 300;
-        try (InputStream in = failed ? connection.getErrorStream() : connection.getInputStream();
-                JsonParser body = JSON.createParser(in == null ? InputStream.nullInputStream() : in)) {
-            if (failed) {
-                throw error(connection.getResponseCode(), body);
-            }
-            T result = reader.read(connection, body);
-            while (body.nextToken() != null) {} // so that the connection can be used again
-            return result;
+        if (request.method.equals("PUT") || request.method.equals("POST")) {
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
         }
+        connection.connect();
+        return connection;
     }
 
-    private static V2Exception error(int status, JsonParser body) throws IOException {
-        int code = status;
-        long index = 0;
-        String message = "HTTP status " + status;
-        while (body.nextToken() != null) {
-            if (body.currentToken() == JsonToken.FIELD_NAME) {
-                switch (body.currentName()) {
-                    case "errorCode" -> code = body.nextIntValue(status);
-                    case "index" -> index = body.nextLongValue(0);
-                    case "message" -> message = String.valueOf(body.nextTextValue());
-                    default -> {}
-                }
+    private static <T> T exchange(HttpURLConnection connection, Request request, Reader<T> reader) throws IOException {
+        if (connection.getDoOutput()) {
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(encode(request.form).getBytes(UTF_8));
             }
         }
-        return new V2Exception(code, message, index);
-    }
-
-    private static long index(HttpURLConnection connection) throws IOException {
-        long index = connection.getHeaderFieldLong("X-Etcd-Index", -1);
-        if (index < 0) {
-            throw new IOException("the server does not speak the v2 API (etcd needs --enable-v2)");
-        }
-        return index;
-    }
-
-    /** Returns the index of the last change. */
-    long index() throws IOException {
-        return get("quorum=true", (connection, body) -> index(connection));
-    }
-
-    /**
-     * Reads all files that are not hidden.
-     *
-     * @return index at which the files had this content
-     */
-    long list(Consumer<LiveNode> files) throws IOException {
-        try {
-            return get("recursive=true&quorum=true", (connection, body) -> {
-                while (body.nextToken() != null) {
-                    if (body.currentToken() == JsonToken.FIELD_NAME
-                            && body.currentName().equals("node")) {
-                        body.nextToken();
-                        nodes(body, files);
-                    }
-                }
-                return index(connection);
-            });
-        } catch (V2Exception e) {
-            if (e.code == KEY_NOT_FOUND) {
-                return e.index; // nothing was ever stored
+        int status = connection.getResponseCode();
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        connection.getHeaderFields().forEach((name, values) -> {
+            if (name != null) { // the status line has no name
+                headers.put(name, values.get(0));
             }
-            throw e;
+        });
+        try (InputStream body = status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
+            return reader.read(status, headers, body == null ? InputStream.nullInputStream() : body);
         }
     }
 
-    /**
-     * Waits for the next change.
-     *
-     * @param from index of the first change to return
-     * @return the change; null if there was none for a while
-     */
-    @Nullable
-    LiveEvent next(long from) throws IOException {
-        try {
-            return get(
-                            "wait=true&recursive=true&waitIndex=" + from,
-                            (connection, body) -> Optional.ofNullable(event(body)))
-                    .orElse(null);
-        } catch (IdleException e) {
-            return null;
-        } catch (V2Exception e) {
-            if (e.code == EVENT_INDEX_CLEARED) {
-                return new LiveEvent("", new LiveNode(Bytes.EMPTY, null, e.index, 0));
-            }
-            throw e;
-        }
+    private static String encode(Map<String, Bytes> parameters) {
+        StringJoiner text = new StringJoiner("&");
+        parameters.forEach((name, value) -> text.add(name + "=" + escape(value, "")));
+        return text.toString();
     }
 
-    private static @Nullable LiveEvent event(JsonParser body) throws IOException {
-        String action = "";
-        LiveNode[] found = new LiveNode[1];
-        try {
-            if (body.nextToken() != JsonToken.START_OBJECT) {
-                return null; // the server has ended the request without an event
-            }
-        } catch (SocketTimeoutException e) {
-            throw new IdleException();
-        }
-        while (body.nextToken() == JsonToken.FIELD_NAME) {
-            String field = body.currentName();
-            body.nextToken();
-            switch (field) {
-                case "action" -> action = body.getText();
-                case "node" -> found[0] = single(body);
-                default -> body.skipChildren();
+    private static String escape(Bytes bytes, String kept) {
+        StringBuilder text = new StringBuilder();
+        for (byte each : bytes.toArray()) {
+            char c = (char) (each & 0xff);
+            if ((c < 128 && Character.isLetterOrDigit(c)) || "-._~".indexOf(c) >= 0 || kept.indexOf(c) >= 0) {
+                text.append(c);
+            } else {
+                text.append('%').append(HEX.charAt(c >> 4)).append(HEX.charAt(c & 15));
             }
         }
-        LiveNode node = found[0];
-        if (node == null || action.isEmpty()) {
-            throw new IOException("the server has sent an incomplete event");
-        }
-        return new LiveEvent(action, node);
-    }
-
-    private static LiveNode single(JsonParser body) throws IOException {
-        Fields node = new Fields(0);
-        while (body.nextToken() == JsonToken.FIELD_NAME) {
-            node.read(body);
-        }
-        return node.toNode();
-    }
-
-    /** Fields of a node that were read so far. */
-    private static final class Fields {
-        private final long parentTtl;
-        private String key = "";
-        private @Nullable Bytes value;
-        private long modifiedIndex;
-        private long ttl;
-
-        Fields(long parentTtl) {
-            this.parentTtl = parentTtl;
-        }
-
-        /** Reads a field and its value. */
-        void read(JsonParser body) throws IOException {
-            String field = body.currentName();
-            body.nextToken();
-            switch (field) {
-                case "key" -> key = body.getText();
-                case "value" -> value = Bytes.utf8(body.getText());
-                case "modifiedIndex" -> modifiedIndex = body.getLongValue();
-                case "ttl" -> ttl = Math.max(1, body.getLongValue());
-                default -> body.skipChildren();
-            }
-        }
-
-        long effectiveTtl() {
-            return ttl == 0 ? parentTtl : parentTtl == 0 ? ttl : Math.min(ttl, parentTtl);
-        }
-
-        LiveNode toNode() {
-            return new LiveNode(Bytes.utf8(key), value, modifiedIndex, effectiveTtl());
-        }
-    }
-
-    /** Reads a node and all nodes below it. The TTL of a directory stands before its content. */
-    private static void nodes(JsonParser body, Consumer<LiveNode> files) throws IOException {
-        Deque<Fields> open = new ArrayDeque<>();
-        open.push(new Fields(0));
-        while (!open.isEmpty()) {
-            Fields node = open.element();
-            JsonToken token = body.nextToken();
-            if (token == JsonToken.FIELD_NAME) {
-                if (body.currentName().equals("nodes")) {
-                    body.nextToken(); // begins the array
-                } else {
-                    node.read(body);
-                }
-            } else if (token == JsonToken.START_OBJECT) {
-                open.push(new Fields(node.effectiveTtl()));
-            } else if (token == JsonToken.END_OBJECT) {
-                open.pop();
-                if (node.value != null) {
-                    files.accept(node.toNode());
-                }
-            } else if (token != JsonToken.END_ARRAY) {
-                throw new IOException("the server has sent a malformed listing");
-            }
-        }
+        return text.toString();
     }
 }
