@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,7 +32,7 @@ final class ConvertedStore {
     /** Returns an empty directory for the new store. */
     static Path create(Path member) throws IOException {
         Path folder = member.resolve(WRITING);
-        delete(folder);
+        DurableFiles.deleteTree(folder);
         return Files.createDirectory(folder);
     }
 
@@ -57,7 +55,7 @@ final class ConvertedStore {
     /** Makes the new store the store of the member. It must be closed. */
     static void commit(Path member, String engine) throws IOException {
         Files.move(member.resolve(WRITING), member.resolve(COMPLETE_PREFIX + engine), StandardCopyOption.ATOMIC_MOVE);
-        sync(member);
+        DurableFiles.syncDirectory(member);
         install(member);
     }
 
@@ -65,7 +63,7 @@ final class ConvertedStore {
      * Replaces the old store by a complete new one, if there is one. Deletes the files of an interrupted conversion.
      */
     static void install(Path member) throws IOException {
-        delete(member.resolve(WRITING));
+        DurableFiles.deleteTree(member.resolve(WRITING));
         Optional<Path> complete = complete(member);
         if (complete.isEmpty()) {
             return;
@@ -78,7 +76,7 @@ final class ConvertedStore {
             Files.deleteIfExists(database);
         }
         for (Path old : stores(member)) {
-            delete(old);
+            DurableFiles.deleteTree(old);
         }
         if (!bbolt) {
             Files.move(source, member.resolve(DataDir.STORE_PREFIX + engine), StandardCopyOption.ATOMIC_MOVE);
@@ -87,36 +85,17 @@ final class ConvertedStore {
             if (Files.exists(made)) { // otherwise an earlier process has moved it
                 Files.createDirectories(member.resolve("snap"));
                 Files.move(made, database, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-                sync(member.resolve("snap"));
+                DurableFiles.syncDirectory(member.resolve("snap"));
             }
-            delete(source);
+            DurableFiles.deleteTree(source);
         }
-        sync(member);
+        DurableFiles.syncDirectory(member);
     }
 
     private static List<Path> stores(Path member) throws IOException {
         try (Stream<Path> entries = Files.list(member)) {
             return entries.filter(entry -> nameOf(entry).startsWith(DataDir.STORE_PREFIX))
                     .toList();
-        }
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        List<Path> entries;
-        try (Stream<Path> all = Files.walk(folder)) {
-            entries = all.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path entry : entries) {
-            Files.delete(entry);
         }
     }
 }

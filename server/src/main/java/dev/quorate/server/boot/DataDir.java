@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.files.DurableFiles;
 import dev.quorate.server.config.StorageConfig;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,12 +57,12 @@ public final class DataDir implements AutoCloseable {
         Path member = data.resolve("member");
         DataDir dir = new DataDir(data, separateWal == null ? member.resolve("wal") : separateWal);
         try {
-            createPrivately(data);
+            DurableFiles.createPrivateDirectories(data);
             MemberReplacement.resume(data);
-            createPrivately(member);
+            DurableFiles.createPrivateDirectories(member);
             dir.lock(member.resolve("LOCK"), "data dir " + data + " is in use by another process");
-            createPrivately(dir.wal);
-            createPrivately(dir.snap());
+            DurableFiles.createPrivateDirectories(dir.wal);
+            DurableFiles.createPrivateDirectories(dir.snap());
             dir.lockLog();
             ConvertedStore.install(member);
             return dir;
@@ -93,25 +92,10 @@ public final class DataDir implements AutoCloseable {
     }
 
     private void lock(Path path, String problem) throws IOException {
-        FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel file = DurableFiles.openPrivate(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         locks.add(file);
-        if (!isLocked(file)) {
+        if (!DurableFiles.tryLock(file, false)) {
             throw BootException.inUse(problem + " (" + path + " is locked)");
-        }
-    }
-
-    private static boolean isLocked(FileChannel file) throws IOException {
-        try {
-            return file.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false; // locked by another member in this JVM
-        }
-    }
-
-    private static void createPrivately(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
     }
 
@@ -147,7 +131,7 @@ public final class DataDir implements AutoCloseable {
         }
         Path folder = member.resolve(STORE_PREFIX + engine);
         try {
-            createPrivately(folder);
+            DurableFiles.createPrivateDirectories(folder);
         } catch (IOException e) {
             throw new BootException("cannot make " + folder + ": " + e, e);
         }

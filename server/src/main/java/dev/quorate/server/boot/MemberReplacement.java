@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /**
  * New data of a member that replaces its old data, which is kept.
@@ -38,8 +36,7 @@ final class MemberReplacement {
     static void commit(Path data) throws IOException {
         Path member = data.resolve(MEMBER);
         if (Files.exists(member)) {
-            Files.move(member, kept(data), StandardCopyOption.ATOMIC_MOVE);
-            sync(data);
+            DurableFiles.replace(member, kept(data));
         }
         complete(data);
     }
@@ -54,14 +51,7 @@ final class MemberReplacement {
     private static void complete(Path data) throws IOException {
         Path made = writing(data).resolve(MEMBER);
         if (Files.exists(made)) {
-            Files.move(made, data.resolve(MEMBER), StandardCopyOption.ATOMIC_MOVE);
-            sync(data);
-        }
-    }
-
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
+            DurableFiles.replace(made, data.resolve(MEMBER));
         }
     }
 }

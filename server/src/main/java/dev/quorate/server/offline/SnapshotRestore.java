@@ -6,6 +6,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
@@ -245,9 +246,8 @@ public final class SnapshotRestore {
                 }
                 cluster.writeLog(made);
             }
-            Folders.sync(aside.resolve("member"));
-            Files.move(aside.resolve("member"), dataDir.resolve("member"));
-            Folders.sync(dataDir);
+            DurableFiles.syncDirectory(aside.resolve("member"));
+            DurableFiles.replace(aside.resolve("member"), dataDir.resolve("member"));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to data dir " + dataDir, e);
         } finally {

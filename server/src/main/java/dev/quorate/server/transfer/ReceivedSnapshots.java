@@ -7,6 +7,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
@@ -17,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
@@ -107,12 +107,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
         try {
             long bytes = spool(state, incoming, syncs);
             check(incoming, snapshot.mark());
-            Files.move(incoming, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            if (!temporary) {
-                try (FileChannel entries = FileChannel.open(folder(), StandardOpenOption.READ)) {
-                    entries.force(true);
-                }
-            }
+            DurableFiles.replace(incoming, target);
             LOG.atInfo().addKeyValue("path", target).addKeyValue("bytes", bytes).log("saved database snapshot to disk");
         } catch (SnapshotException | StorageException e) {
             throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + e.getMessage(), e);
@@ -291,10 +286,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
             return;
         }
         try {
-            for (Path file : files()) {
-                Files.deleteIfExists(file);
-            }
-            Files.deleteIfExists(made);
+            DurableFiles.deleteTree(made);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot remove " + made, e);
         }
