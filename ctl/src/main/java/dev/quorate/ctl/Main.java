@@ -6,6 +6,7 @@ import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
+import dev.quorate.ctl.io.OutputException;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
 import java.io.FileDescriptor;
@@ -35,15 +36,10 @@ public final class Main {
      */
     @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     public static void main(String[] arguments) {
-        Thread.setDefaultUncaughtExceptionHandler(Main::end);
         Console console = console();
-        int code;
-        try {
-            code = Programs.named(System.getProperty("quorate.program", "quoratectl"))
-                    .run(rawArguments(arguments), console);
-        } catch (UncheckedIOException e) {
-            code = CLOSED_PIPE;
-        }
+        Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> end(cause, console));
+        int code = Programs.named(System.getProperty("quorate.program", "quoratectl"))
+                .run(rawArguments(arguments), console);
         Runtime.getRuntime().halt(code); // without waiting for threads that read from connections
     }
 
@@ -51,20 +47,40 @@ public final class Main {
         return new Console(
                 System.in,
                 new Output(new FileOutputStream(FileDescriptor.out)),
-                new Output(new FileOutputStream(FileDescriptor.err)),
+                Output.forMessages(new FileOutputStream(FileDescriptor.err)),
                 System.getenv(),
                 new SystemTimer(),
                 new ProcessUser(),
                 new Resources());
     }
 
-    /** Ends the process after a failure of a thread, such as one that runs the program of a watch. */
+    /** Ends the process after a failure of the main thread or of another, such as one that prints a watch. */
     @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
-    private static void end(Thread thread, Throwable cause) {
-        if (!(cause instanceof ExitException)) {
+    private static void end(Throwable cause, Console console) {
+        int code = FAILED;
+        try {
+            code = report(cause, console.err());
+            console.err().flush();
+        } finally {
+            Runtime.getRuntime().halt(code);
+        }
+    }
+
+    /** Prints a failure that no command has handled, and returns the exit code. */
+    static int report(Throwable cause, Output err) {
+        if (cause instanceof ExitException exit) {
+            return exit.code();
+        } else if (cause instanceof OutputException failure) {
+            if (failure.isClosedPipe()) {
+                return CLOSED_PIPE;
+            }
+            err.println("Error: write /dev/stdout: " + failure.getMessage());
+        } else if (cause instanceof UncheckedIOException) {
+            err.println("Error: " + cause.getMessage());
+        } else {
             cause.printStackTrace(System.err);
         }
-        Runtime.getRuntime().halt(cause instanceof ExitException exit ? exit.code() : FAILED);
+        return FAILED;
     }
 
     /**

@@ -2,7 +2,6 @@
 package dev.quorate.ctl;
 
 import dev.quorate.api.error.EtcdError;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +19,9 @@ final class ProcessUser implements Console.User {
             char[] password = terminal.readPassword();
             return password == null ? "" : new String(password);
         }
-        String line = console.readLine();
+        String password = console.readPassword();
         console.out().print("\n");
-        return line == null ? "" : ByteText.decode(line);
+        return password;
     }
 
     @Override

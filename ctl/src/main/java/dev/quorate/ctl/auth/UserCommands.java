@@ -5,7 +5,6 @@ import dev.quorate.api.model.AuthNamesResponse;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
 import dev.quorate.ctl.client.AuthCalls;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -77,12 +76,21 @@ final class UserCommands {
         return new AuthUserAddRequest(name.substring(0, colon), name.substring(colon + 1), false);
     }
 
+    /** Reads a new password. Unlike etcdctl, refuses an empty one: it is the result of a missing secret. */
     private static String password(Arguments arguments, Console console) {
-        String name = arguments.text(0);
-        if (!arguments.bool(INTERACTIVE.name())) {
-            String line = console.readLine();
-            return line == null ? "" : ByteText.decode(line.strip());
+        String password = arguments.bool(INTERACTIVE.name())
+                ? askTwice(arguments.text(0), console)
+                : console.readPassword().strip();
+        if (password.isEmpty()) {
+            throw ExitException.badArguments("empty password: the first line of standard input must contain it");
         }
+        if (password.indexOf('\ufffd') >= 0 || password.indexOf('\0') >= 0) {
+            throw ExitException.badArguments("the password is not UTF-8 text: convert it with iconv -t UTF-8");
+        }
+        return password;
+    }
+
+    private static String askTwice(String name, Console console) {
         String first = console.user().askPassword(console, "Password of " + name + ": ");
         if (first.isEmpty()) {
             throw ExitException.badArguments("empty password");

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -58,22 +55,55 @@ public record Console(
     }
 
     /**
-     * Reads a line of standard input. Does not read beyond the line.
+     * Reads a line of standard input. A line ends with LF or CRLF, or with the input. Drops a UTF-8 byte order mark at
+     * its start. Does not read beyond the line.
      *
-     * @return the line without its end, one character per byte; null if the input ends before the end of the line
+     * @return the line without its end, one character per byte; null at the end of the input
+     * @throws ExitException if the input cannot be read, is UTF-16, or has CR alone as its line end
      */
     public @Nullable String readLine() {
+        return readLine(false);
+    }
+
+    /** Reads as {@link #readLine()}, but returns null for a line without a line end, which may be cut short. */
+    public @Nullable String readEndedLine() {
+        return readLine(true);
+    }
+
+    /** Reads a line as text. Returns the empty string at the end of the input, which callers must not store. */
+    public String readPassword() {
+        String line = readLine();
+        return line == null ? "" : ByteText.decode(line);
+    }
+
+    private @Nullable String readLine(boolean needsEnd) {
+        StringBuilder read = new StringBuilder();
+        int next = readByte();
+        for (; next >= 0 && next != '\n'; next = readByte()) {
+            read.append((char) next);
+        }
+        String line = read.toString();
+        if (line.startsWith("\u00ff\u00fe") || line.startsWith("\u00fe\u00ff")) {
+            throw new ExitException(
+                    ExitException.INVALID_INPUT, "standard input is UTF-16: convert it with iconv -f UTF-16 -t UTF-8");
+        }
+        if (next < 0 && line.strip().indexOf('\r') >= 0) {
+            throw new ExitException(
+                    ExitException.INVALID_INPUT,
+                    "the lines of standard input end with CR alone: convert them with tr '\\r' '\\n'");
+        }
+        if (next < 0 && (needsEnd || line.isEmpty())) {
+            return null;
+        }
+        String mark = ByteText.encode("\ufeff");
+        return line.substring(line.startsWith(mark) ? mark.length() : 0, line.length() - (line.endsWith("\r") ? 1 : 0));
+    }
+
+    private int readByte() {
         try {
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
-            for (int next = in.read(); next != '\n'; next = in.read()) {
-                if (next < 0) {
-                    return null;
-                }
-                line.write(next);
-            }
-            return line.toString(StandardCharsets.ISO_8859_1);
+            return in.read();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new ExitException(ExitException.FAILED, "read /dev/stdin: " + e.getMessage());
         }
     }
 }

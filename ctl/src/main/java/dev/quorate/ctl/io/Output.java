@@ -4,20 +4,20 @@ package dev.quorate.ctl.io;
 import dev.quorate.api.bytes.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.apiguardian.api.API;
 
 /**
  * Buffered output of text and bytes. Text is written in UTF-8 whatever the locale, and bytes are written unchanged.
  *
- * <p>Thread-safe. All methods throw {@link UncheckedIOException} when the stream was closed by its reader.
+ * <p>Thread-safe. All methods throw {@link OutputException} when the stream cannot be written.
  */
 @API(status = API.Status.INTERNAL)
 public final class Output {
     private static final int CAPACITY = 8192;
 
     private final OutputStream target;
+    private final boolean lossy;
     private final byte[] buffer = new byte[CAPACITY];
     private int used;
 
@@ -27,7 +27,20 @@ public final class Output {
      * @param target stream that receives the bytes; needs no buffer of its own
      */
     public Output(OutputStream target) {
+        this(target, false);
+    }
+
+    private Output(OutputStream target, boolean lossy) {
         this.target = target;
+        this.lossy = lossy;
+    }
+
+    /**
+     * Returns an output for progress and warnings. It fails only for a closed pipe, so that a full log file does not
+     * interrupt a command.
+     */
+    public static Output forMessages(OutputStream target) {
+        return new Output(target, true);
     }
 
     /**
@@ -66,7 +79,7 @@ public final class Output {
             try {
                 bytes.writeTo(target);
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                fail(e);
             }
         } else {
             bytes.copyTo(buffer, used);
@@ -101,7 +114,14 @@ public final class Output {
         try {
             target.flush();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            fail(e);
+        }
+    }
+
+    private void fail(IOException cause) {
+        OutputException failure = new OutputException(cause);
+        if (!lossy || failure.isClosedPipe()) {
+            throw failure;
         }
     }
 
@@ -111,7 +131,7 @@ public final class Output {
         try {
             target.write(buffer, 0, length);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            fail(e);
         }
     }
 }

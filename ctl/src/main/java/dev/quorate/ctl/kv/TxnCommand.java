@@ -70,7 +70,7 @@ final class TxnCommand {
         }
         List<String> lines = new ArrayList<>();
         while (true) {
-            String line = console.readLine();
+            String line = console.readEndedLine();
             if (line == null) {
                 throw invalid("EOF");
             }

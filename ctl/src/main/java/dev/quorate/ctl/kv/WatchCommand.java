@@ -125,7 +125,7 @@ final class WatchCommand {
         Client client = session.client();
         List<Watcher> watchers = new ArrayList<>();
         while (true) {
-            String line = console.readLine();
+            String line = console.readEndedLine();
             if (line == null) {
                 throw new ExitException(ExitException.INVALID_INPUT, "error reading watch request line: EOF");
             }

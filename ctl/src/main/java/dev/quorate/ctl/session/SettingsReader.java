@@ -65,9 +65,14 @@ final class SettingsReader {
             return new Credentials(user, password, "");
         }
         int colon = user.indexOf(':');
-        return colon < 0
-                ? new Credentials(user, console.user().askPassword(console, prompt), "")
-                : new Credentials(user.substring(0, colon), user.substring(colon + 1), "");
+        if (colon >= 0) {
+            return new Credentials(user.substring(0, colon), user.substring(colon + 1), "");
+        }
+        String entered = console.user().askPassword(console, prompt);
+        if (entered.isEmpty()) {
+            console.err().println("warning: no password was entered, so " + user + " is not logged in");
+        }
+        return new Credentials(user, entered, "");
     }
 
     private static Sizes sizes(long sendMax, long receiveMax) {

@@ -67,13 +67,16 @@ public final class ShellCommand {
     }
 
     private static int runLine(Program program, String line, Console console) {
+        if (line.stripLeading().startsWith("#")) {
+            return 0;
+        }
         List<String> words;
         try {
-            words = Words.split(line);
+            words = Words.splitWhole(line);
         } catch (IllegalArgumentException e) {
             console.err().println("Error: " + e.getMessage()).flush();
             return ExitException.INVALID_INPUT;
         }
-        return words.isEmpty() || words.get(0).startsWith("#") ? 0 : program.run(words, console);
+        return words.isEmpty() ? 0 : program.run(words, console);
     }
 }

@@ -20,6 +20,15 @@ public final class Words {
      * @throws IllegalArgumentException if an escape is invalid
      */
     public static List<String> split(String line) {
+        return split(line, false);
+    }
+
+    /** Splits as {@link #split(String)}, but also throws {@link IllegalArgumentException} for an open quote. */
+    public static List<String> splitWhole(String line) {
+        return split(line, true);
+    }
+
+    private static List<String> split(String line, boolean whole) {
         List<String> words = new ArrayList<>();
         int at = 0;
         while (at < line.length()) {
@@ -32,7 +41,9 @@ public final class Words {
                 at = quoted.end();
             } else if (first == '\'') {
                 int end = line.indexOf('\'', at + 1);
-                if (end < 0) {
+                if (end < 0 && whole) {
+                    throw new IllegalArgumentException("the quote at character " + (at + 1) + " is not closed");
+                } else if (end < 0) {
                     return words;
                 }
                 words.add(line.substring(at + 1, end));
@@ -50,7 +61,7 @@ public final class Words {
      * Splits a text at line breaks, except in single quotes and after a backslash.
      *
      * @param text raw text
-     * @return lines for {@link #split}
+     * @return lines for {@link #split(String)}
      */
     public static List<String> lines(String text) {
         List<String> lines = new ArrayList<>();

@@ -127,9 +127,9 @@ final class CommandLineRun {
         @Override
         public String askPassword(Console console, String prompt) {
             console.out().print(prompt);
-            String line = console.readLine();
+            String password = console.readPassword();
             console.out().print("\n");
-            return line == null ? "" : ByteText.decode(line);
+            return password;
         }
 
         @Override

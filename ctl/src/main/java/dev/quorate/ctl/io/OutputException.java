@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.io;
+
+import java.io.IOException;
+import java.util.Locale;
+import org.apiguardian.api.API;
+
+/** Ends the process because an {@link Output} cannot be written. The message is the reason that the system gave. */
+@API(status = API.Status.INTERNAL)
+public final class OutputException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    OutputException(IOException cause) {
+        super(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT), cause);
+    }
+
+    /** Returns whether the reader has closed its end of a pipe. The JDK reports that only in the text. */
+    public boolean isClosedPipe() {
+        return String.valueOf(getMessage()).contains("pipe");
+    }
+}
