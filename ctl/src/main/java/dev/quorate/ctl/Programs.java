@@ -44,7 +44,7 @@ public final class Programs {
         return new Command(name, "Offline tools for Quorate and etcd")
                 .inheritedFlags(OfflineCommands.globalFlags())
                 .add(new Command("snapshot <subcommand>", "Checks and restores snapshots")
-                        .add(OfflineCommands.snapshot()))
+                        .add(OfflineCommands.snapshot(true)))
                 .add(OfflineCommands.files())
                 .add(
                         ToolCommands.version(name),
@@ -60,10 +60,7 @@ public final class Programs {
         add(root, "Key-value commands", KvCommands.all());
         add(root, "Key-value commands", List.of(LeaseCommands.create()));
         add(root, "Cluster maintenance commands", ClusterCommands.all());
-        add(
-                root,
-                "Cluster maintenance commands",
-                List.of(SnapshotSave.group().add(own ? OfflineCommands.snapshot() : List.of())));
+        add(root, "Cluster maintenance commands", List.of(SnapshotSave.group().add(OfflineCommands.snapshot(own))));
         add(root, "Cluster maintenance commands", List.of(OfflineCommands.migration()));
         add(root, "Concurrency commands", RecipeCommands.all());
         add(root, "Authentication commands", AuthCommands.all());

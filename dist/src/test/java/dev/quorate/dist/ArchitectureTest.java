@@ -324,6 +324,7 @@ class ArchitectureTest {
                                 "dev.quorate.migrate..",
                                 FILES,
                                 "dev.quorate.server.boot",
+                                "dev.quorate.server.config",
                                 "dev.quorate.server.offline"),
                         8));
     }

@@ -1,29 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.cluster;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.MaintenanceCalls;
+import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.line.Flag;
+import dev.quorate.ctl.offline.OfflineCommands;
 import dev.quorate.ctl.session.Endpoints;
 import dev.quorate.ctl.session.Session;
+import java.io.IOException;
+import java.util.List;
 
-/** {@code defrag}: defragments the storage of each endpoint. */
+/** {@code defrag}: defragments the storage of each endpoint, or of a stopped member as in etcdctl 3.5. */
 final class DefragCommand {
     private DefragCommand() {}
 
     static Command create() {
         return new Command("defrag", "Defragments the storage of each endpoint")
-                .flags(Endpoints.FLAG)
+                .flags(
+                        Endpoints.FLAG,
+                        Flag.string("data-dir", "", "defragment this directory of a stopped member instead"))
                 .runs(DefragCommand::run);
     }
 
-    private static void run(Arguments arguments, Console console) {
+    private static void run(Arguments arguments, Console console) throws IOException {
+        Bytes dataDir = arguments.bytes("data-dir");
+        if (!dataDir.isEmpty()) {
+            if (arguments.bool(Endpoints.FLAG.name())) {
+                throw ExitException.badArguments("--cluster and --data-dir cannot be set at the same time");
+            }
+            OfflineCommands.defragmentation().run(List.of("--data-dir", ByteText.raw(dataDir)), console);
+            return;
+        }
         Session session = Session.of(arguments, console);
         boolean failed = false;
         for (String endpoint : Endpoints.of(session, arguments)) {

@@ -116,13 +116,17 @@ public final class Arguments {
      * Returns the value of a flag.
      *
      * @param flag name of the flag
-     * @return the texts, without the commas between them
+     * @return the texts, without the commas between them and the double quotes around each
      */
     public List<String> texts(String flag) {
         List<String> texts = new ArrayList<>();
         for (String each : text(flag).split(",", -1)) {
-            if (!each.isEmpty()) {
-                texts.add(each.strip());
+            String text = each.strip();
+            if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) { // pflag reads a record of CSV
+                text = text.substring(1, text.length() - 1);
+            }
+            if (!text.isEmpty()) {
+                texts.add(text);
             }
         }
         return texts;

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.line;
 
+import dev.quorate.ctl.io.Console;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +150,16 @@ public final class Command {
      */
     public Arguments parse(List<String> words) {
         return FlagParser.parse(allFlags(), words);
+    }
+
+    /**
+     * Runs the command on behalf of another one.
+     *
+     * @param words raw words after the name of the command
+     * @throws IOException if the command throws it
+     */
+    public void run(List<String> words, Console console) throws IOException {
+        Objects.requireNonNull(action, name).run(parse(words), console);
     }
 
     /**

@@ -61,16 +61,15 @@ public final class Program {
     private int find(List<String> line, Console console) {
         CommandFinder found = CommandFinder.find(root, line);
         Command command = found.command();
-        int unknown = command == root ? CommandFinder.firstWord(root, found.rest()) : -1;
+        int unknown = command.action() == null ? CommandFinder.firstWord(command, found.rest()) : -1;
         if (unknown >= 0) {
             String word = ByteText.decode(found.rest().get(unknown));
-            if (word.equals("help")) {
-                return help(found.rest().subList(unknown + 1, found.rest().size()), console);
-            }
-            console.err()
-                    .println("Error: unknown command \"" + word + "\" for \"" + root.name() + "\"" + similar(word));
-            console.err().println("Run '" + root.name() + " --help' for usage.");
-            return ExitException.FAILED;
+            return word.equals("help")
+                    ? help(
+                            command,
+                            found.rest().subList(unknown + 1, found.rest().size()),
+                            console)
+                    : unknown(command, word, console);
         }
         try {
             return run(command, found.rest(), console);
@@ -86,6 +85,9 @@ public final class Program {
     private int run(Command command, List<String> line, Console console) {
         Arguments arguments = FlagParser.parse(command.allFlags(), line).withDefaults(defaults);
         Action action = command.action();
+        if (action == null && arguments.count() > 0) { // an empty word, or one after "--"
+            return unknown(command, arguments.text(0), console);
+        }
         if (arguments.bool("help") || action == null) {
             Help.write(command, console.out());
             return 0;
@@ -121,8 +123,16 @@ public final class Program {
         return code;
     }
 
-    private int help(List<String> words, Console console) {
-        CommandFinder found = CommandFinder.find(root, words);
+    /** Fails at every level. Below the first one, etcdctl prints its help and succeeds, which hides the mistake. */
+    private static int unknown(Command group, String word, Console console) {
+        console.err()
+                .println("Error: unknown command \"" + word + "\" for \"" + group.path() + "\"" + similar(group, word));
+        console.err().println("Run '" + group.path() + " --help' for usage.");
+        return ExitException.FAILED;
+    }
+
+    private int help(Command group, List<String> words, Console console) {
+        CommandFinder found = CommandFinder.find(group, words);
         if (found.command() == root && CommandFinder.firstWord(root, found.rest()) >= 0) {
             console.err().println("Unknown help topic " + found.rest());
             Help.writeUsage(root, console.err());
@@ -132,9 +142,9 @@ public final class Program {
         return 0;
     }
 
-    private String similar(String word) {
+    private static String similar(Command group, String word) {
         StringBuilder names = new StringBuilder();
-        for (Command child : root.shownChildren()) {
+        for (Command child : group.shownChildren()) {
             if (child.name().startsWith(word) || distance(child.name(), word) <= SUGGESTION_DISTANCE_MAX) {
                 names.append('\t').append(child.name()).append('\n');
             }

@@ -27,10 +27,16 @@ public final class OfflineCommands {
     /**
      * Creates the subcommands of {@code snapshot}.
      *
+     * @param withVersion whether {@code status} prints the storage version
      * @return the commands
      */
-    public static List<Command> snapshot() {
-        return List.of(SnapshotStatusCommand.create(), SnapshotRestoreCommand.create());
+    public static List<Command> snapshot(boolean withVersion) {
+        return List.of(SnapshotStatusCommand.create(withVersion), SnapshotRestoreCommand.create());
+    }
+
+    /** Creates the command that defragments the storage of a stopped member. */
+    public static Command defragmentation() {
+        return DefragDataCommand.create();
     }
 
     /**

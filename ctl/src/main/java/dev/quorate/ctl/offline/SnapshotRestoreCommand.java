@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.url.MemberUrl;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
-import dev.quorate.ctl.text.Quoted;
+import dev.quorate.server.boot.UrlLists;
+import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Optional;
 
 /** {@code snapshot restore}: creates the data directory of a new cluster from a snapshot. */
 final class SnapshotRestoreCommand {
@@ -91,15 +91,19 @@ final class SnapshotRestoreCommand {
 
     /** Parses the members and checks that the URLs of this one are among them. */
     private static Map<String, List<String>> cluster(Arguments arguments, String name) {
-        Map<String, List<String>> cluster = new LinkedHashMap<>();
-        String text = arguments.text("initial-cluster");
-        for (String member : text.split(",", -1)) {
-            int equals = member.indexOf('=');
-            if (equals <= 0) {
-                throw new ExitException(ExitException.FAILED, "empty URL given for \"" + member + "\"");
-            }
-            cluster.computeIfAbsent(member.substring(0, equals), any -> new ArrayList<>())
-                    .add(member.substring(equals + 1));
+        List<String> advertised;
+        Map<String, List<String>> cluster;
+        try {
+            advertised = MemberUrl.list(List.of(
+                            arguments.text("initial-advertise-peer-urls").split(",", -1)))
+                    .stream()
+                    .map(MemberUrl::text)
+                    .toList();
+            cluster = InitialCluster.parse(arguments.text("initial-cluster"))
+                    .normalized()
+                    .members();
+        } catch (IllegalArgumentException e) {
+            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
         }
         List<String> own = cluster.get(name);
         if (own == null) {
@@ -107,14 +111,13 @@ final class SnapshotRestoreCommand {
                     ExitException.FAILED,
                     "couldn't find local name \"" + name + "\" in the initial cluster configuration");
         }
-        List<String> advertised = arguments.texts("initial-advertise-peer-urls");
-        if (!new TreeSet<>(own).equals(new TreeSet<>(advertised))) {
+        Optional<String> difference = UrlLists.difference(advertised, own);
+        if (difference.isPresent()) {
             throw new ExitException(
                     ExitException.FAILED,
                     "--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
                             + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertised)
-                            + " (resolved urls: " + Quoted.of(String.join(",", advertised)) + " != "
-                            + Quoted.of(String.join(",", own)) + ")");
+                            + " (" + difference.get() + ")");
         }
         return cluster;
     }

@@ -15,17 +15,19 @@ import java.nio.file.Path;
 final class SnapshotStatusCommand {
     private SnapshotStatusCommand() {}
 
-    static Command create() {
+    /** Creates the command. etcdctl 3.4 and 3.5 do not print the storage version, and etcdutl does. */
+    static Command create(boolean withVersion) {
         return new Command("status <file>", "Checks a snapshot file and prints its content in figures")
                 .description("""
                     Checks a snapshot file and prints its content in figures.
 
-                    The simple format has the columns hash, revision, number of keys, size and storage version.\
+                    The simple format has the columns hash, revision, number of keys and size. Except in etcdctl,
+                    the storage version follows.\
                     """)
-                .runs(SnapshotStatusCommand::run);
+                .runs((arguments, console) -> run(arguments, console, withVersion));
     }
 
-    private static void run(Arguments arguments, Console console) throws IOException {
+    private static void run(Arguments arguments, Console console, boolean withVersion) throws IOException {
         if (arguments.count() != 1) {
             throw ExitException.badArguments("snapshot status requires exactly one argument");
         }
@@ -35,7 +37,11 @@ final class SnapshotStatusCommand {
         Failures.report("", "", () -> {
             SnapshotStatus status = SnapshotStatus.of(file);
             display.show(FileReports.status(new FileReports.Status(
-                    status.hash(), status.revision(), status.totalKeys(), status.sizeBytes(), status.version())));
+                    status.hash(),
+                    status.revision(),
+                    status.totalKeys(),
+                    status.sizeBytes(),
+                    withVersion ? status.version() : null)));
         });
     }
 }

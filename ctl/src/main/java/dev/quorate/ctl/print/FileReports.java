@@ -4,6 +4,7 @@ package dev.quorate.ctl.print;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.ctl.text.Numbers;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Reports about snapshot files. */
 @API(status = API.Status.INTERNAL)
@@ -17,9 +18,14 @@ public final class FileReports {
      * @param revision last revision
      * @param totalKeys number of keys
      * @param sizeBytes size in bytes
-     * @param version storage version; may be empty
+     * @param version storage version; may be empty; null to omit the field
      */
-    public record Status(int hash, long revision, long totalKeys, long sizeBytes, String version) {}
+    public record Status(
+            int hash,
+            long revision,
+            long totalKeys,
+            long sizeBytes,
+            @Nullable String version) {}
 
     /**
      * Returns the report of a snapshot file.
@@ -28,6 +34,7 @@ public final class FileReports {
      * @return the report
      */
     public static Report status(Status status) {
+        String version = status.version();
         return new Report() {
             @Override
             void simple(Simple out) {
@@ -39,8 +46,10 @@ public final class FileReports {
                 out.line("Hash", Integer.toUnsignedString(status.hash()))
                         .line("Revision", status.revision())
                         .line("Keys", status.totalKeys())
-                        .line("Size", status.sizeBytes())
-                        .line("Version", status.version());
+                        .line("Size", status.sizeBytes());
+                if (version != null) {
+                    out.line("Version", version);
+                }
             }
 
             @Override
@@ -53,21 +62,23 @@ public final class FileReports {
                         .name("totalKey")
                         .literal(Long.toString(status.totalKeys()))
                         .name("totalSize")
-                        .literal(Long.toString(status.sizeBytes()))
-                        .name("version")
-                        .textValue(status.version())
-                        .close("}");
+                        .literal(Long.toString(status.sizeBytes()));
+                if (version != null) {
+                    out.name("version").textValue(version);
+                }
+                out.close("}");
             }
 
             @Override
             Table table() {
-                return new Table("hash", "revision", "total keys", "total size", "version")
-                        .row(
-                                Integer.toHexString(status.hash()),
-                                Long.toString(status.revision()),
-                                Long.toString(status.totalKeys()),
-                                Numbers.size(status.sizeBytes()),
-                                status.version());
+                String hash = Integer.toHexString(status.hash());
+                String revision = Long.toString(status.revision());
+                String keys = Long.toString(status.totalKeys());
+                String size = Numbers.size(status.sizeBytes());
+                return version == null
+                        ? new Table("hash", "revision", "total keys", "total size").row(hash, revision, keys, size)
+                        : new Table("hash", "revision", "total keys", "total size", "version")
+                                .row(hash, revision, keys, size, version);
             }
         };
     }

@@ -7,13 +7,15 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 
 /**
  * Compares lists of advertised URLs.
  *
  * <p>Source: etcd v3.7.1, {@code pkg/netutil/netutil.go}.
  */
-final class UrlLists {
+@API(status = API.Status.INTERNAL)
+public final class UrlLists {
     private UrlLists() {}
 
     /**
@@ -21,7 +23,7 @@ final class UrlLists {
      *
      * @return the difference; empty if the lists are equal
      */
-    static Optional<String> difference(List<String> some, List<String> others) {
+    public static Optional<String> difference(List<String> some, List<String> others) {
         if (some.size() != others.size()) {
             return Optional.of("len(" + quoted(some) + ") != len(" + quoted(others) + ")");
         }
