@@ -5,6 +5,7 @@ import dev.quorate.ctl.auth.AuthCommands;
 import dev.quorate.ctl.browse.BrowseCommands;
 import dev.quorate.ctl.cluster.ClusterCommands;
 import dev.quorate.ctl.cluster.SnapshotSave;
+import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.kv.KvCommands;
 import dev.quorate.ctl.lease.LeaseCommands;
 import dev.quorate.ctl.line.Command;
@@ -16,7 +17,9 @@ import dev.quorate.ctl.shell.ShellCommand;
 import dev.quorate.ctl.tool.CompleteCommand;
 import dev.quorate.ctl.tool.CompletionCommand;
 import dev.quorate.ctl.tool.ToolCommands;
+import dev.quorate.ctl.v2.V2Program;
 import java.util.List;
+import java.util.OptionalInt;
 import org.apiguardian.api.API;
 
 /** Defines the commands of {@code quoratectl}, {@code etcdctl} and {@code etcdutl}. */
@@ -33,7 +36,30 @@ public final class Programs {
      * @return the program
      */
     public static Program named(String name) {
-        return new Program(root(name));
+        Program program = new Program(root(name));
+        return name.equals("etcdutl")
+                ? program
+                : program.with((v3, line, console) -> selectApi(name, v3, line, console));
+    }
+
+    /**
+     * Only {@code etcdctl} has v2 commands, so a variable that is set for it does not change {@code quoratectl get}.
+     */
+    private static OptionalInt selectApi(String name, Program v3, List<String> line, Console console) {
+        String api = console.environment().getOrDefault(GlobalFlags.API_VARIABLE, "");
+        if (api.isEmpty() || api.equals("3") || (!line.isEmpty() && line.get(0).startsWith("__complete"))) {
+            return OptionalInt.empty();
+        }
+        OptionalInt code =
+                api.equals("2") && !name.equals(OWN_NAME) ? V2Program.run(v3, line, console) : OptionalInt.empty();
+        if (code.isEmpty()) {
+            console.err()
+                    .println(
+                            "warning: this command uses the v3 API despite ETCDCTL_API=" + api
+                                    + "; of v2, only the key commands of etcdctl are offered (see ETCDCTL_API=2 etcdctl --help)")
+                    .flush();
+        }
+        return code;
     }
 
     private static Command root(String name) {

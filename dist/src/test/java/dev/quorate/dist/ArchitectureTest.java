@@ -307,11 +307,16 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.line",
                                 "dev.quorate.ctl.offline",
                                 "dev.quorate.ctl.shell",
+                                "dev.quorate.ctl.v2",
                                 "javax.naming.."),
                         80),
                 new Line(List.of("dev.quorate.ctl.browse"), List.of(API, "dev.quorate.ctl..", "org.snakeyaml.."), 8),
                 new Line(List.of("dev.quorate.ctl.line"), List.of(API, "dev.quorate.ctl..", "picocli.."), 10),
                 new Line(List.of("dev.quorate.ctl.shell"), List.of(API, "dev.quorate.ctl..", "org.jline.."), 2),
+                new Line(
+                        List.of("dev.quorate.ctl.v2"),
+                        List.of(API, "dev.quorate.ctl..", "dev.quorate.migrate.live", "com.fasterxml.jackson.core.."),
+                        5),
                 new Line(
                         List.of("dev.quorate.ctl.migrate"),
                         List.of(API, "dev.quorate.ctl..", "dev.quorate.migrate.."),

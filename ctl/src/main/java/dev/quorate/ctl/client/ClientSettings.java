@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
+import java.io.IOException;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
 
 /**
@@ -68,6 +70,15 @@ public record ClientSettings(
                     || !key.isEmpty()
                     || !authorities.isEmpty()
                     || !serverName.isEmpty();
+        }
+
+        /**
+         * Reads the files, for connections that are not those of gRPC.
+         *
+         * @throws IOException if a file is missing or malformed
+         */
+        public SSLContext context() throws IOException {
+            return ClientTls.load(this).context();
         }
     }
 

@@ -64,6 +64,10 @@ final class ClientTls {
         }
     }
 
+    SSLContext context() {
+        return context;
+    }
+
     SSLSocketFactory socketFactory() {
         return context.getSocketFactory();
     }

@@ -171,6 +171,11 @@ public final class Command {
         return name;
     }
 
+    /** Returns the number of arguments that the usage shows. */
+    public int argumentsMax() {
+        return usage.split(" ", -1).length - 1;
+    }
+
     String usage() {
         return usage;
     }

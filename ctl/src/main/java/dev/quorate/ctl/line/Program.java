@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a command line. Errors go to standard error, with the prefix {@code Error}. Thread-safe. */
 @API(status = API.Status.INTERNAL)
@@ -20,6 +22,14 @@ public final class Program {
 
     private final Command root;
     private final Map<String, String> defaults;
+    private final @Nullable Selector selector;
+
+    /** Hands a command line to another program if the environment selects it. */
+    @FunctionalInterface
+    public interface Selector {
+        /** Returns the exit code of the other program; empty if {@code regular} is to run the line. */
+        OptionalInt run(Program regular, List<String> line, Console console);
+    }
 
     /**
      * Creates a program.
@@ -37,8 +47,23 @@ public final class Program {
      * @param defaults raw values of flags that a command line does not set, by name
      */
     public Program(Command root, Map<String, String> defaults) {
+        this(root, defaults, null);
+    }
+
+    private Program(Command root, Map<String, String> defaults, @Nullable Selector selector) {
         this.root = root;
         this.defaults = Map.copyOf(defaults);
+        this.selector = selector;
+    }
+
+    /** Returns a copy that first offers each command line to a selector. */
+    public Program with(Selector first) {
+        return new Program(root, defaults, first);
+    }
+
+    /** Returns whether raw words name a command of this program. */
+    public boolean hasCommand(List<String> line) {
+        return CommandFinder.find(root, line).command() != root;
     }
 
     /**
@@ -50,7 +75,8 @@ public final class Program {
      */
     public int run(List<String> line, Console console) {
         try {
-            return find(line, console);
+            OptionalInt code = selector == null ? OptionalInt.empty() : selector.run(this, line, console);
+            return code.isPresent() ? code.getAsInt() : find(line, console);
         } finally {
             console.resources().close();
             console.out().flush();

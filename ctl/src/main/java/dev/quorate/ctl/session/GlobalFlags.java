@@ -15,6 +15,9 @@ import org.apiguardian.api.API;
 /** Flags that all commands accept, also as environment variables such as {@code ETCDCTL_ENDPOINTS}. */
 @API(status = API.Status.INTERNAL)
 public final class GlobalFlags {
+    /** The variable that selects the version of the API. It has no flag. */
+    public static final String API_VARIABLE = "ETCDCTL_API";
+
     private static final String PREFIX = "ETCDCTL_";
 
     private GlobalFlags() {}
@@ -60,7 +63,8 @@ public final class GlobalFlags {
         for (Map.Entry<String, String> variable : console.environment().entrySet()) {
             String name = variable.getKey();
             if (!name.startsWith(PREFIX)
-                    || List.of("ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END").contains(name)) {
+                    || List.of(API_VARIABLE, "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END")
+                            .contains(name)) {
                 continue;
             }
             String flag =

@@ -125,6 +125,15 @@ public final class V2Client {
      */
     public record Response(int status, Map<String, String> headers, Bytes body) {}
 
+    /** No connection was established, so the request has had no effect. */
+    public static final class NotConnectedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NotConnectedException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
     /** Reads a response while it arrives. Called again if the request goes to another endpoint. */
     interface Reader<T> {
         T read(int status, Map<String, String> headers, InputStream body) throws IOException;
@@ -153,8 +162,8 @@ public final class V2Client {
                 connected = true;
                 return exchange(connection, request, reader);
             } catch (IOException e) {
-                failure = new IOException(
-                        (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": " + e, e);
+                String message = (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": " + e;
+                failure = connected ? new IOException(message, e) : new NotConnectedException(message, e);
                 current = (number + 1) % endpoints.size();
                 if (connected && !reads) {
                     break;
