@@ -88,7 +88,9 @@ final class FollowerSteps implements RoleSteps {
 
     private void handleAppend(Message append) {
         LogView log = state.log();
+        requireNoCommittedConflict(append.index(), append.logTerm());
         if (append.index() < log.committed()) {
+            append.entries().forEach(entry -> requireNoCommittedConflict(entry.index(), entry.term()));
             // an outdated append: the logs are known to match up to the commit index only
             acknowledge(append.from(), log.committed());
             return;
@@ -106,6 +108,25 @@ final class FollowerSteps implements RoleSteps {
                 .rejectHint(hint));
     }
 
+    /**
+     * Fails if the leader has an entry of a later term at an index that is committed here. Raft itself never causes
+     * this, but an offline tool can, by committing entries that only this member has. An acknowledgement would count
+     * this member for entries that it lacks.
+     */
+    private void requireNoCommittedConflict(long index, long term) {
+        long committed = state.log().committed();
+        if (index == 0 || index > committed) {
+            return;
+        }
+        long own = state.log().term(committed);
+        if (own > 0 && term > own) {
+            throw new IllegalStateException("this member has committed entry " + committed + " of term " + own
+                    + ", but the leader has entry " + index + " of term " + term
+                    + ": the data of this member contains writes that the cluster has not accepted."
+                    + " Remove the member from the cluster, delete its data directory and add it again");
+        }
+    }
+
     private void acknowledge(long leader, long index) {
         outbox.send(outbox.message(MessageType.APPEND_RESPONSE, leader).index(index));
     }
@@ -118,6 +139,7 @@ final class FollowerSteps implements RoleSteps {
 
     private void handleSnapshot(Message message) {
         Snapshot snapshot = message.snapshot() == null ? Snapshot.NONE : message.snapshot();
+        requireNoCommittedConflict(snapshot.index(), snapshot.term());
         boolean restored = membership.restore(snapshot);
         acknowledge(
                 message.from(), restored ? state.log().lastIndex() : state.log().committed());

@@ -2,6 +2,7 @@
 package dev.quorate.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.ConfState;
@@ -101,6 +102,19 @@ final class RaftPaperTest {
             entries.add(entry(terms[i], i + 2));
         }
         return new Driver(new HardState(term, 0, 1), entries, options -> options);
+    }
+
+    /** An offline migration can commit entries that only one member has. The paper excludes this state. */
+    @Test
+    void s54FollowerFailsInsteadOfAcknowledgingWhenItsCommittedEntriesContradictTheLeader() {
+        List<Entry> stale = List.of(entry(2, 2), entry(2, 3));
+        for (Message.Builder fromLeader : List.of(append(3, 2, 2, entry(3, 3)), append(3, 3, 3, entry(3, 4)))) {
+            Driver ahead = new Driver(new HardState(2, 0, 3), stale, options -> options);
+
+            assertThatThrownBy(() -> ahead.step(fromLeader)).hasMessageContaining("add it again");
+        }
+        Driver equal = new Driver(new HardState(2, 0, 3), stale, options -> options);
+        assertThat(equal.step(append(3, 2, 2, entry(2, 3), entry(3, 4)))).isNotEmpty();
     }
 
     private static Message.Builder append(long term, long prevTerm, long prevIndex, Entry... entries) {
