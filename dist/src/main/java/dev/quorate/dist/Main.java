@@ -134,7 +134,7 @@ public final class Main {
             config = settings.toConfig();
             Metrics metrics = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
             FeatureGate.register(metrics, settings.gates());
-            member = RunningMember.launch(config, metrics);
+            member = RunningMember.launch(config, metrics, settings.discardsV2Data());
         } catch (Settings.InvalidException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
             return FAILED;

@@ -228,6 +228,7 @@ final class Settings {
         DEPRECATED.keySet().stream()
                 .sorted()
                 .filter(given::containsKey)
+                .filter(name -> !name.equals("v2-deprecation") || !discardsV2Data())
                 .forEach(name -> warnings.add(Objects.requireNonNull(DEPRECATED.get(name))));
         if (isEnabled(FeatureGate.SET_MEMBER_LOCAL_ADDR) && advertisedAddress().isEmpty()) {
             warnings.add("unable to set a member local address due to lack of suitable local addresses"
@@ -239,6 +240,11 @@ final class Settings {
                         "--feature-gates " + gate + "=" + on + " has no effect: transactions copy no write buffer");
             }
         });
+    }
+
+    /** Returns whether the member may discard the data of etcd's v2 store. etcd 3.6 has the second value for that. */
+    boolean discardsV2Data() {
+        return Set.of("write-only-drop-data", "write-only-skip-check").contains(get("v2-deprecation"));
     }
 
     boolean isGiven(String name) {

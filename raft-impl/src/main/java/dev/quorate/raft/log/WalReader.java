@@ -40,6 +40,7 @@ final class WalReader {
     private boolean hasCrc;
     private int validEnd;
     private boolean torn;
+    private boolean endsWithPadding;
 
     /**
      * Reads a file.
@@ -114,6 +115,7 @@ final class WalReader {
                 }
             }
             if (type == RecordBuffer.TYPE_CRC) {
+                endsWithPadding = content.startsWith(Bytes.wrap(RecordBuffer.MARK));
                 return checkCrc(sum);
             }
             Crc32c next = new Crc32c(crc.value());
@@ -123,6 +125,7 @@ final class WalReader {
                         Locale.ROOT, "CRC mismatch: the record has %08x, its data %08x", sum, next.value());
             }
             crc = next;
+            endsWithPadding = false;
             hasCrc = true;
             return readContent((int) type, content);
         } catch (MalformedProtoException e) {
@@ -313,6 +316,15 @@ final class WalReader {
 
     boolean holdsEntries() {
         return entries.size() == count;
+    }
+
+    /** Returns whether the last valid record is the padding of a batch, which etcd does not write. */
+    boolean endsWithPadding() {
+        return endsWithPadding;
+    }
+
+    List<Entry> entries() {
+        return entries;
     }
 
     /** Replays entries and snapshot records in their order. */

@@ -70,6 +70,7 @@ public final class RunningMember implements AutoCloseable {
     private final MemberConfig config;
     private final Clock clock = new SystemClock();
     private final Metrics metrics;
+    private final V2Data v2;
     private final StartSteps steps = new StartSteps(clock);
     private final OpenParts parts = new OpenParts();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -79,7 +80,8 @@ public final class RunningMember implements AutoCloseable {
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
 
-    private RunningMember(MemberConfig config, Metrics metrics) {
+    private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data) {
+        this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
     }
@@ -135,7 +137,18 @@ public final class RunningMember implements AutoCloseable {
      * @throws BootException if the member cannot start; everything it had opened is closed again
      */
     public static RunningMember launch(MemberConfig config, Metrics metrics) {
-        RunningMember running = new RunningMember(config, metrics);
+        return launch(config, metrics, false);
+    }
+
+    /**
+     * Starts a member without waiting for other members, see {@link #launch(MemberConfig)}.
+     *
+     * @param discardV2Data whether to discard keys and users of etcd's v2 store, in the data directory or from a
+     *     leader; otherwise they are refused
+     * @throws BootException if the member cannot start; everything it had opened is closed again
+     */
+    public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
+        RunningMember running = new RunningMember(config, metrics, discardV2Data);
         try {
             running.boot();
             return running;
@@ -170,7 +183,7 @@ public final class RunningMember implements AutoCloseable {
                 peerTls,
                 peerSockets(),
                 TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis()));
-        StoredMember stored = StoredMember.open(config, remote, limits.catchUpBytesMax(), parts, clock, metrics);
+        StoredMember stored = StoredMember.open(config, v2, remote, limits.catchUpBytesMax(), parts, clock, metrics);
         steps.completed("open storage and read log");
         Threads threads = parts.own(new Threads(faults)); // closed before the storage that its tasks read
         SnapshotFormat format =
@@ -334,7 +347,8 @@ public final class RunningMember implements AutoCloseable {
             if (!start.bootstrap().isEmpty()) {
                 log.append(start.bootstrap(), start.log().state());
             }
-            return parts.own(assembly.startRaft(start.log(), log, limits, restored.stateMachine()));
+            V2Filter state = new V2Filter(restored.stateMachine(), v2.mayBeDiscarded(), faults);
+            return parts.own(assembly.startRaft(start.log(), log, limits, state));
         } catch (IOException e) {
             throw new BootException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
         }

@@ -50,6 +50,7 @@ record StoredMember(
      */
     static StoredMember open(
             MemberConfig config,
+            V2Data v2,
             RemoteMembers remote,
             long catchUpBytesMax,
             OpenParts parts,
@@ -58,6 +59,8 @@ record StoredMember(
         StorageEngineProvider provider = StorageEngines.named(config.storage().engine());
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
+            StaleLog.check(config.storage());
+            v2.checkIfForeign();
             DataDir.checkEngine(directory, provider.name());
             ClusterBootstrap bootstrap =
                     DataDir.holdsLog(config.storage()) ? null : ClusterBootstrap.of(config, remote);
@@ -69,6 +72,7 @@ record StoredMember(
                     config.storage().commits().withSync(!config.storage().unsafeNoSync()),
                     clock,
                     metrics));
+            v2.checkIfUnversioned(engine);
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
             WalContent content = Wal.read(dataDir.wal(), StoreReplacement.storedIndex(engine), catchUpBytesMax)
                     .orElse(null);

@@ -19,6 +19,7 @@ import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -215,6 +216,7 @@ public final class EmbeddedMember implements AutoCloseable {
     public static final class Builder {
         private MemberConfig config;
         private @Nullable Metrics metrics;
+        private boolean discardV2Data;
 
         private Builder(String engine) {
             config = MemberConfig.DEFAULTS.withStorage(storage -> storage.withEngine(engine));
@@ -285,6 +287,15 @@ public final class EmbeddedMember implements AutoCloseable {
          */
         public Builder metrics(Metrics receiver) {
             metrics = receiver;
+            return this;
+        }
+
+        /**
+         * Discards the keys and users of etcd's v2 API. Without it, a data directory of etcd that holds some is
+         * refused, and the member stops if a leader of etcd 3.5 sends some. {@code quoratectl migrate} keeps them.
+         */
+        public Builder discardV2Data() {
+            discardV2Data = true;
             return this;
         }
 
@@ -366,7 +377,10 @@ public final class EmbeddedMember implements AutoCloseable {
         private RunningMember run() {
             Metrics receiver = metrics;
             MemberConfig complete = withOwnUrls(config);
-            return receiver == null ? RunningMember.launch(complete) : RunningMember.launch(complete, receiver);
+            if (receiver == null) {
+                receiver = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
+            }
+            return RunningMember.launch(complete, receiver, discardV2Data);
         }
 
         /**
