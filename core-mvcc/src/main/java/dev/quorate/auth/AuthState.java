@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd v3.7.1, {@code server/auth/store.go}, {@code server/auth/range_perm_cache.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AuthState {
     static final Bytes ROOT = Bytes.utf8("root");
 

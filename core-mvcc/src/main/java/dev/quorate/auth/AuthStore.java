@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the apply thread, except {@link #state} and {@link #tokens}. Source: etcd v3.7.1,
  * {@code server/auth/store.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AuthStore implements AuthCommand.Target {
     private static final Bytes ROOT = AuthState.ROOT;
     private static final Bytes ON = Bytes.wrap(new byte[] {1});

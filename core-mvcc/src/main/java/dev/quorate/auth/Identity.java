@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param user name of the user; empty if there is none
  * @param revision the auth revision, unsigned; 0 if there is no user
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Identity(String user, long revision) {
     /** A request without a user. */
     public static final Identity NONE = new Identity("", 0);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/auth/simple_token.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class SimpleTokens {
     private final long ttlNanos;
     private final int countMax;

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param retryNanos time until an expired lease is returned again if its revocation was not applied
  * @param expiriesPerSecondMax maximum number of leases that expire per second; a new leader spreads them accordingly
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record LeaseSettings(
         long minTtlSeconds, long checkpointIntervalNanos, long retryNanos, int expiriesPerSecondMax) {
     private static final long SECOND = 1_000_000_000L;

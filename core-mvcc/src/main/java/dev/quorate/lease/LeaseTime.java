@@ -12,5 +12,5 @@ import org.apiguardian.api.API;
  * @param grantedTtlSeconds TTL that was granted
  * @param keys keys attached to the lease, sorted; empty if not requested
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record LeaseTime(long ttlSeconds, long grantedTtlSeconds, List<Bytes> keys) {}

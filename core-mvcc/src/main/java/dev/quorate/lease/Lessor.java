@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * renewal only makes the expiry later, so it does not move the lease in the queue; that happens when the old position
  * is reached. So a renewal costs one map lookup.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Lessor implements LeaseAttachments {
     /** Maximum TTL. */
     public static final long MAX_TTL_SECONDS = 9_000_000_000L;

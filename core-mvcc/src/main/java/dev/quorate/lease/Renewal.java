@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param outcome the outcome
  * @param ttlSeconds the new TTL if the lease was renewed, else 0
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Renewal(Outcome outcome, long ttlSeconds) {
     /** Outcome of a renewal. */
     public enum Outcome {

@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * <p>A member id is the start of the SHA-1 hash of the sorted peer URLs and the cluster token. A cluster id is that of
  * the member ids. Source: etcd v3.7.1, {@code server/etcdserver/api/membership/member.go}, {@code cluster.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MemberIds {
     private MemberIds() {}
 

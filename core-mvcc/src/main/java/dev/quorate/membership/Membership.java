@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the apply thread makes changes, and passes a batch for the rows. Any thread may read. Source: etcd v3.7.1,
  * {@code server/etcdserver/api/membership/cluster.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Membership {
     private record State(
             SortedMap<Long, Member> members,

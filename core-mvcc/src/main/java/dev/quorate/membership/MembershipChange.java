@@ -6,7 +6,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** A replicated change of the cluster membership. Immutable. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public sealed interface MembershipChange {
     /**
      * Returns the member that changes.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param minor minor version
  * @param patch patch version; 0 for a cluster
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record ServerVersion(long major, long minor, long patch) implements Comparable<ServerVersion> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})([-+].*)?");
     private static final Comparator<ServerVersion> ORDER = Comparator.comparingLong(ServerVersion::major)

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/membership/cluster.go}, {@code IsReadyToAddVotingMember},
  * {@code IsReadyToRemoveVotingMember} and {@code IsReadyToPromoteMember}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class StartedQuorum {
     private StartedQuorum() {}
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Decides on the cluster version: the version of the oldest server in the cluster. It only decreases during a
  * downgrade. Source: etcd v3.7.1, {@code server/etcdserver/version/monitor.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class VersionDecision {
     /** The cluster version until the versions of all members are known. */
     public static final ServerVersion MIN_CLUSTER_VERSION = new ServerVersion(3, 0, 0);

@@ -16,5 +16,5 @@ import org.apiguardian.api.API;
  * @param record the message {@code mvccpb.KeyValue} as it appears in an event; for a deletion, it contains only key and
  *     mod revision
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Change(EventType type, boolean created, long main, long sub, Bytes key, Bytes record) {}

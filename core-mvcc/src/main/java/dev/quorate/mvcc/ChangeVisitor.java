@@ -4,7 +4,7 @@ package dev.quorate.mvcc;
 import org.apiguardian.api.API;
 
 /** Receives changes from the history of a store. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface ChangeVisitor {
     /**

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * <p>Called by the apply thread, and by {@link MvccStore#open} before that thread starts. So all members get the same
  * result at the same log entry. Must not block.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface LeaseAttachments {
     /** Has no leases. */
     LeaseAttachments NONE = new LeaseAttachments() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Response headers contain only the revision. The server adds all other fields.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MvccStore {
     private final StorageEngine engine;
     private final HashCache hashCache = new HashCache();

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A method that throws {@link dev.quorate.api.error.EtcdException} has changed nothing. Response headers contain
  * only the revision.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MvccWriter {
     private final MvccStore store;
     private VersionIndex index;

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * Read access to one state of the keys: the published state, which never changes ({@link MvccStore#read}), or the state
  * of the writer with its unpublished changes ({@link MvccWriter#view}, confined to the apply thread).
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface ReadView {
     /**
      * Returns the revision of the last visible change.

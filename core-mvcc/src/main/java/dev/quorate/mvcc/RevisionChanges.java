@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param revision the main revision
  * @param changes at least one change, ordered by sub revision; must not be modified
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record RevisionChanges(long revision, List<Change> changes) {}

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * Encoding of active alarms in bucket {@code alarm}. The key is a message {@code etcdserverpb.AlarmMember}; the value
  * is empty.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AlarmRecords {
     private AlarmRecords() {}
 

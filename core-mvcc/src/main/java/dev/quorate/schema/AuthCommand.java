@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd v3.7.1, {@code api/etcdserverpb/raft_internal.proto}, fields 1000 to 1204.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public sealed interface AuthCommand extends Command<ResponseHeader> {
     /**
      * Calls the method of the target for this command.

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * <p>The numbers are part of the on-disk format and must never change. Source: etcd v3.7.1,
  * {@code server/storage/schema/bucket.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Buckets {
     /** Key-value records by revision ({@link RevisionKeys}). */
     public static final Bucket KEY = new Bucket("key", 1);

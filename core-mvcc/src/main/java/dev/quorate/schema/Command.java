@@ -31,7 +31,7 @@ import org.apiguardian.api.API;
  *
  * @param <R> type of the response
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public sealed interface Command<R>
         permits AuthCommand,
                 Command.Range,

@@ -11,5 +11,5 @@ import org.apiguardian.api.API;
  * @param index index of the log entry
  * @param batch receives the changed rows, except those of keys, which the MVCC writer adds itself
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record CommandContext(CommandHeader header, long index, WriteBatch batch) {}

@@ -7,7 +7,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import org.apiguardian.api.API;
 
 /** Estimates the duration of a command from its encoded entry, without decoding the whole command. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class CommandCost {
     private static final int RANGE_END = 2; // field number of range_end in RangeRequest and DeleteRangeRequest
     private static final int COMPARE_RANGE_END = 64;

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param username user of the request; empty if authentication is disabled
  * @param authRevision auth revision at which the permission was checked; 0 if authentication is disabled
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record CommandHeader(long id, String username, long authRevision) {
     /**
      * Creates the header of a request without authentication.

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * <p>Source: etcd v3.7.1, {@code api/etcdserverpb/raft_internal.proto} and
  * {@code server/etcdserver/apply/uber_apply.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public enum CommandKind {
     RANGE(3, "Range"),
     PUT(4, "Put"),

@@ -27,7 +27,7 @@ import org.apiguardian.api.API;
  * <p>If a method throws {@link dev.quorate.api.error.EtcdException}, the command has failed and has changed nothing.
  * All methods are confined to the apply thread.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface CommandTarget {
     /** Reads a range at the revision of the entry. */
     RangeResponse range(RangeRequest request, CommandContext context);

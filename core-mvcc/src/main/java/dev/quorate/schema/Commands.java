@@ -21,7 +21,7 @@ import org.apiguardian.api.API;
  * unknown fields. Malformed data always causes a {@link dev.quorate.api.bytes.MalformedProtoException}, and no other
  * exception.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Commands {
     private static final int ID = 1;
     private static final int HEADER = 100;

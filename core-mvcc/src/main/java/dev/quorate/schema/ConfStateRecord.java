@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * @param learnersNext voters of the outgoing configuration that become learners when the joint configuration is left
  * @param autoLeave whether the leader leaves the joint configuration automatically
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record ConfStateRecord(
         List<Long> voters, List<Long> learners, List<Long> votersOutgoing, List<Long> learnersNext, boolean autoLeave) {
     /** Copies the lists. */

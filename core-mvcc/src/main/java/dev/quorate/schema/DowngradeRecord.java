@@ -6,7 +6,7 @@ import dev.quorate.api.model.DowngradeInfo;
 import org.apiguardian.api.API;
 
 /** Encoding of the downgrade status in bucket {@code cluster}: a JSON object. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class DowngradeRecord {
     private DowngradeRecord() {}
 

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param compactRevision compacted revision of the member
  * @param hashRevision revision up to which keys are hashed
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record HashRecord(long revision, int hash, long compactRevision, long hashRevision) {
     /**
      * Returns the hash in a response.

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param ttlSeconds granted TTL
  * @param remainingTtlSeconds remaining TTL at the last checkpoint; 0 if there is none
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record LeaseRecord(long id, long ttlSeconds, long remainingTtlSeconds) {
     /**
      * Returns the key of a lease in its bucket.

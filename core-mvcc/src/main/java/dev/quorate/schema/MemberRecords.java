@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/membership/member.go}, {@code cluster.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MemberRecords {
     /** Value of the row of a removed member in bucket {@code members_removed}. */
     public static final Bytes REMOVED = Bytes.utf8("removed");

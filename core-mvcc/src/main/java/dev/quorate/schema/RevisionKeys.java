@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  * +--------+---+--------+----+
  * </pre>
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RevisionKeys {
     /** Length of a key in bytes. */
     public static final int LENGTH = 17;

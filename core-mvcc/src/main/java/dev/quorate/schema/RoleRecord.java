@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param name the name, which is also the key
  * @param permissions permissions of the role, sorted by first key
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record RoleRecord(Bytes name, List<Permission> permissions) {
     /** Copies the list. */
     public RoleRecord {

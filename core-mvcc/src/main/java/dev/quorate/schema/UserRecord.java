@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles names of the granted roles, sorted
  * @param options an encoded {@code authpb.UserAddOptions}; null for users created by old versions of etcd
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record UserRecord(
         Bytes name,
         Bytes password,

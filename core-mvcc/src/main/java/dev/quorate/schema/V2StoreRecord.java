@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * {@code server/etcdserver/cluster_util.go}, {@code server/etcdserver/api/v2store}. Verified against a file written by
  * etcd.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class V2StoreRecord {
     private static final int EVENTS_MAX = 1000;
     private static final String NO_EXPIRY = "0001-01-01T00:00:00Z";

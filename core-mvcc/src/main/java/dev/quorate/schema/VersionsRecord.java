@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param cluster cluster version; {@code not_decided} until it is set
  * @param storage version of the storage schema; {@code unknown} until it is set
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record VersionsRecord(String server, String cluster, String storage) {
     /**
      * Encodes versions.

@@ -20,7 +20,7 @@ import org.apiguardian.api.API;
  * Checks KV requests before they are proposed. Every method throws {@link dev.quorate.api.error.EtcdException} with the
  * code and message of etcd if the request is invalid. Immutable.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class TxnChecks {
     private final int opsMax;
 

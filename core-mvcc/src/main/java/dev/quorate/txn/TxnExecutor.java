@@ -25,7 +25,7 @@ import org.apiguardian.api.API;
  * because it checks such puts only against the state before the transaction. Here this fails with the error for a
  * missing key.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class TxnExecutor {
     private TxnExecutor() {}
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. {@link #create}, {@link #cancel}, {@link #reject}, {@link #requestProgress} and {@link #close} take
  * the lock of the hub, which is never held during I/O. {@link #poll} takes only the lock of the queue.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class HubStream implements WatchStream {
     private final StreamOperations operations;
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The history of a store, as the watch package reads it. Thread-safe. Members use {@link #of}; tests have their own
  * implementation.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface WatchHistory {
     /**
      * Returns the published revision.

@@ -47,7 +47,7 @@ import org.apiguardian.api.API;
  * {@link #catchUp} sends it all events up to the delivered revision. At that time this is also the accepted revision,
  * because the same thread accepts and catches up. So no event is lost, and none is sent twice.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class WatchHub implements Watches {
     /** Maximum number of pending progress requests of a stream; more are ignored. */
     private static final int PROGRESS_REQUESTS_MAX = 128;

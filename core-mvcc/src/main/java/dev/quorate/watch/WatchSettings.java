@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * @param scanBytesMax maximum size of the matching changes read at a time; a single revision may exceed it
  * @param progressNanos interval of progress notifications; each stream adds up to a tenth
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record WatchSettings(
         long queueBytesMax,
         long fragmentBytes,

@@ -3,6 +3,7 @@ package dev.quorate.dist;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import org.apiguardian.api.API;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -13,6 +14,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
  * Connects SLF4J to Logback without a configuration file; {@link Logging} configures it in code. The provider of
  * Logback searches for a file first, which delays the start. The launcher selects this one with {@code slf4j.provider}.
  */
+@API(status = API.Status.INTERNAL)
 public final class LogProvider implements SLF4JServiceProvider {
     private final LoggerContext context = new LoggerContext();
     private final IMarkerFactory markers = new BasicMarkerFactory();

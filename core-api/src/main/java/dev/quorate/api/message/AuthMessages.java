@@ -26,7 +26,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Messages of {@code etcdserverpb.Auth}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AuthMessages {
     private static final ProtoShape STRINGS_2 = ProtoShape.ofBytes(1, 2);
     private static final ProtoShape STRINGS_3 = ProtoShape.ofBytes(1, 2, 3);

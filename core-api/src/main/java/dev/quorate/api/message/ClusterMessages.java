@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * <p>Each {@code write} method appends the fields of one message. Each other method decodes one message; the reader
  * must be at its start. Decoders throw {@link MalformedProtoException} and nothing else. Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class ClusterMessages {
     private static final ProtoShape ADD_REQUEST = ProtoShape.ofBytes(1).numbers(2);
     private static final ProtoShape UPDATE_REQUEST = ProtoShape.ofBytes(2).numbers(1);

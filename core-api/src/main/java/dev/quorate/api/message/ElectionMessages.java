@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * must be at its start. Decoders throw {@link dev.quorate.api.bytes.MalformedProtoException} and nothing else.
  * Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class ElectionMessages {
     private static final ProtoShape CAMPAIGN_REQUEST = ProtoShape.ofBytes(1, 3).numbers(2);
     private static final ProtoShape TWO_MESSAGES = ProtoShape.ofBytes(1, 2);

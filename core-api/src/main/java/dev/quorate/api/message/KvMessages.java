@@ -30,7 +30,7 @@ import org.apiguardian.api.API;
  * decodes one message; the reader must be at its start. Decoded keys and values share the array of the reader. Decoders
  * throw {@link MalformedProtoException} and nothing else. Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class KvMessages {
     /**
      * Bounds the recursion of decoders. The server refuses much smaller transactions, by their number of operations.

@@ -26,7 +26,7 @@ import org.apiguardian.api.API;
  * must be at its start. Decoders throw {@link dev.quorate.api.bytes.MalformedProtoException} and nothing else.
  * Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class LeaseMessages {
     private static final ProtoShape GRANT_REQUEST = ProtoShape.ofNumbers(1, 2);
     private static final ProtoShape TIME_TO_LIVE_REQUEST = ProtoShape.ofNumbers(1, 2);

@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * must be at its start. Decoders throw {@link dev.quorate.api.bytes.MalformedProtoException} and nothing else.
  * Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class LockMessages {
     private static final ProtoShape LOCK_REQUEST = ProtoShape.ofBytes(1).numbers(2);
     private static final ProtoShape LOCK_RESPONSE = ProtoShape.ofBytes(1, 2);

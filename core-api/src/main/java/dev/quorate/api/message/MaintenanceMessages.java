@@ -32,7 +32,7 @@ import org.apiguardian.api.API;
  * must be at its start. Decoders throw {@link dev.quorate.api.bytes.MalformedProtoException} and nothing else.
  * Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MaintenanceMessages {
     private static final ProtoShape ALARM_REQUEST = ProtoShape.ofNumbers(1, 2, 3);
     private static final ProtoShape ALARM_MEMBER = ProtoShape.ofNumbers(1, 2);

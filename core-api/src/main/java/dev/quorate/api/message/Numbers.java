@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * <p>The number of a constant is its ordinal. The last constant, {@code UNRECOGNIZED}, stands for all unknown numbers;
  * encoders write its ordinal, which is the first unassigned number. Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Numbers {
     private static final AlarmType[] ALARM_TYPES = AlarmType.values();
     private static final AlarmAction[] ALARM_ACTIONS = AlarmAction.values();

@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
  *
  * <p>Not thread-safe. Source: etcd v3.7.1, {@code api/etcdserverpb/raft_internal_stringer.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RequestText {
     /** Longest text. A request may have 1.5 MB of keys. */
     private static final int CHARS_MAX = 10_000;

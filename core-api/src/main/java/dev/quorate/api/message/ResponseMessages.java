@@ -26,7 +26,7 @@ import org.apiguardian.api.API;
  * they are. A header is written even if all of its fields are zero, as etcd does. Each decoder reads one message; the
  * reader must be at its start. Decoders throw {@link MalformedProtoException} and nothing else. Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class ResponseMessages {
     private static final int COPIED_BYTES_MAX = 4 << 10;
     /** Header of a decoded message that has none. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each {@code write} method appends the fields of one message. Each decoder reads one message; the reader must be at
  * its start. Decoders throw {@link dev.quorate.api.bytes.MalformedProtoException} and nothing else. Stateless.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class WatchMessages {
     private static final int EVENTS = 11;
 

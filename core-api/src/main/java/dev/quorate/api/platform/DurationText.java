@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * Durations in the notation of Go, such as {@code 1h30m}, which the settings of etcd use. Error messages are those of
  * Go's package {@code time}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class DurationText {
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;

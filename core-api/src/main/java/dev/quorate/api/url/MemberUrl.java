@@ -21,7 +21,7 @@ import org.apiguardian.api.API;
  * @param path part after the authority
  * @param text the URL in the form that etcd prints
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record MemberUrl(String scheme, String address, String path, String text) {
     private static final int PORT_MAX = 65_535;
     private static final int HEX = 16;

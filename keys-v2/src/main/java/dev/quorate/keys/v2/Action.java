@@ -4,7 +4,7 @@ package dev.quorate.keys.v2;
 import org.apiguardian.api.API;
 
 /** Kind of an event. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public enum Action {
     /** The node was read. */
     GET("get"),

@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param value required value; empty for any
  * @param index required modified index; 0 for any
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Condition(Bytes value, long index) {
     /** A condition that every file fulfills. */
     public static final Condition NONE = new Condition(Bytes.EMPTY, 0);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds time until the node is deleted; null for none
  * @param refresh whether to keep the value and to change only the TTL, without an event for watchers
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Content(
         Bytes value, boolean directory, @Nullable Long ttlSeconds, boolean refresh) {
     /**

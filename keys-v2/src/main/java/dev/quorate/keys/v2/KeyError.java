@@ -4,7 +4,7 @@ package dev.quorate.keys.v2;
 import org.apiguardian.api.API;
 
 /** Errors of the key space. Source: etcd v3.4.23, {@code etcdserver/api/v2error/error.go}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public enum KeyError {
     /** The node does not exist. */
     KEY_NOT_FOUND(100, "Key not found"),

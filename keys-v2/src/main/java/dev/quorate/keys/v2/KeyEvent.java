@@ -12,5 +12,5 @@ import org.jspecify.annotations.Nullable;
  * @param prevNode the node before the change; null if it did not exist, and for reads
  * @param index revision of the store
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record KeyEvent(Action action, Node node, @Nullable Node prevNode, long index) {}

@@ -4,7 +4,7 @@ package dev.quorate.keys.v2;
 import org.apiguardian.api.API;
 
 /** Expected failure of a request. It has no stack trace, because it is part of the API. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class KeyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * not block. Thread-safe; cheap to create, so a transport creates one for each request, with the services of its
  * caller.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class KeySpace {
     private static final int ATTEMPTS_MAX = 100;
 

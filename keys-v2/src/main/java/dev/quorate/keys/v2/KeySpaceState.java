@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 
 /** Counters and clock that all {@link KeySpace} objects of a member share. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class KeySpaceState {
     private final LongSupplier wallMillis;
     final AtomicInteger leaseCounter = new AtomicInteger();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param modifiedIndex revision of the last change; 0 for the root
  * @param createdIndex revision of the creation, or of the last {@code set} of a file; 0 for the root
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Node(
         String key,
         boolean directory,

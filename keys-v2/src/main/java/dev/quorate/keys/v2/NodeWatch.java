@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
 /** Reports the changes of a node. Thread-safe; the caller requests one event at a time. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class NodeWatch implements AutoCloseable {
     private final ChangeSearch search;
     private final EventReader reader;

@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * @param lastIndex index of the last entry in the Raft log
  * @param lastPutIndex index of the last entry that puts a key of the v3 API; 0 if there is none after the last snapshot
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record V2Member(
         long memberId,
         long clusterId,

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * <p>Paths in a v2 store are byte sequences that need not be valid UTF-8. In this form they need one byte of memory per
  * byte, and their natural order is the byte order.
  */
-@API(status = API.Status.INTERNAL)
+@API(status = API.Status.EXPERIMENTAL)
 public final class RawText {
     private static final byte[] REPLACEMENT = {(byte) 0xEF, (byte) 0xBF, (byte) 0xBD};
 

@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * <p>The lists that {@link #slice} returns are immutable and cost no copy: an array element that a slice may refer to
  * is never overwritten. Not thread-safe, but a slice may be read by any thread after safe publication.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class EntryWindow {
     private static final int START_CAPACITY = 16;
 

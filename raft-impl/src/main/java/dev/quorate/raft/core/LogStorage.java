@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd-io/raft v3.7.0, {@code storage.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface LogStorage {
     /** Returned instead of a term if the entry was dropped. */
     long COMPACTED = -1;

@@ -26,7 +26,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: Raft paper; Ongaro thesis; etcd-io/raft v3.7.0, {@code rawnode.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RaftCore {
     private final NodeState state;
     private final Roles roles;

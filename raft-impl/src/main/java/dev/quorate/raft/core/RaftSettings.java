@@ -25,7 +25,7 @@ import org.apiguardian.api.API;
  * @param stepDownOnRemoval whether a leader steps down when it is removed from the voters
  * @param asyncStorage whether log and state machine are driven by messages, see {@link Ready}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 // More than seven components: created by a builder
 public record RaftSettings(
         long nodeId,

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param mustSync whether the write has to be durable, since entries, term or vote have changed. A new commit index
  *     alone may be lost in a crash
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 // More than seven components: fields of Ready in etcd's Raft
 public record Ready(
         @Nullable SoftState softState,

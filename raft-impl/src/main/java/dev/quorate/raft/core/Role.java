@@ -4,7 +4,7 @@ package dev.quorate.raft.core;
 import org.apiguardian.api.API;
 
 /** Role of a member in its term. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public enum Role {
     /** Follows a leader, or waits for an election. */
     FOLLOWER("StateFollower"),

@@ -4,7 +4,7 @@ package dev.quorate.raft.core;
 import org.apiguardian.api.API;
 
 /** Result of handing a message to the core. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public enum StepResult {
     /** The message was handled, or ignored as the protocol demands. */
     OK,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used for logs, for tests and for checking traces against a specification.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface TraceListener {
     /** Type of an event. */

@@ -10,7 +10,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Log of a member without persistence. Discards all writes. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class MemoryLog implements RaftLog {
     /** Creates the log. */
     public MemoryLog() {}

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the log thread, except {@link #open}. Source: etcd v3.7.1, {@code server/storage/wal/wal.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Wal implements RaftLog {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
 

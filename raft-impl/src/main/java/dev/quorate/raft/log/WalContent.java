@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * @param state the last hard state
  * @param end position at which the log continues
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record WalContent(
         long memberId, long clusterId, SnapshotMark snapshot, List<Entry> entries, HardState state, WalEnd end) {
     /** Copies the list. */

@@ -4,7 +4,7 @@ package dev.quorate.raft.log;
 import org.apiguardian.api.API;
 
 /** Thrown when a log is corrupt. The log was not modified. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class WalDamagedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * @param membership provides the membership for {@code .snap} files
  * @param observer measures the writes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record WalOptions(
         Path folder,
         Path snapshotFolder,

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param transferBytesMax limit of the applied entries that are kept for followers that are receiving a snapshot
  * @param pendingBytesMax limit of the proposals that are not applied yet; others are dropped
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record LogLimits(
         long snapshotEntries,
         long snapshotBytes,

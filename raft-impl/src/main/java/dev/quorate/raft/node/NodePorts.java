@@ -20,7 +20,7 @@ import org.apiguardian.api.API;
  * @param workers creates the threads
  * @param listener called for a new leader, the removal of this member, and failures
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record NodePorts(
         RaftLog log,
         StateMachine stateMachine,

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param requestTicks timeout of proposals without a leader and of unanswered read index requests
  * @param electionTickAdvance whether the first election timeout is shortened once a majority is connected
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record NodeTimes(
         Duration tick, int electionTicks, boolean preVote, int requestTicks, boolean electionTickAdvance) {
     /**

@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param limits limits for the length of the log
  * @param times timing in ticks
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record RaftConfig(long memberId, LogLimits limits, NodeTimes times) {}

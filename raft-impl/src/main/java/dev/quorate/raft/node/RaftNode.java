@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a failed write the node stops. The write is never retried.
  * </ul>
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RaftNode implements Consensus {
     private static final long APPLY_BYTES_MAX = 4 << 20;
     static final long MESSAGE_BYTES_MAX = 1 << 20;

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param snapshot the last snapshot that the log has recorded
  * @param entries contiguous entries after the snapshot; those before the applied index may be missing
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record StoredLog(HardState state, SnapshotMark snapshot, List<Entry> entries) {
     /** Copies the list. */
     public StoredLog {

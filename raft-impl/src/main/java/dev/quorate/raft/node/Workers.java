@@ -4,7 +4,7 @@ package dev.quorate.raft.node;
 import org.apiguardian.api.API;
 
 /** Creates the threads of a node. Simulations run all workers on one thread, in an order of their choice. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface Workers {
     /** Creates a thread for each worker. */

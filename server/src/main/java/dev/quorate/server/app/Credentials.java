@@ -14,6 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param executor runs the hasher on few threads, which do no other work
  * @param signer signs and verifies tokens; null if the member uses simple tokens
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Credentials(
         PasswordHasher hasher, Executor executor, @Nullable TokenSigner signer) {}

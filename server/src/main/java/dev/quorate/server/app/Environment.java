@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param audit the audit log; null if there is none
  * @param faults ends the member after an unexpected failure
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 // More than seven components: one per service of the process
 public record Environment(
         Clock clock,

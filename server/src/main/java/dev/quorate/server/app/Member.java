@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe after {@link #join}. The caller owns engine, log and threads, and closes them after {@link #stop}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Member {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
     private static final long REMOVED_LINGER_MILLIS = 1000;

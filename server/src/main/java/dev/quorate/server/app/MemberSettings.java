@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * @param memberId id of the member, unsigned
  * @param config configuration of the member
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record MemberSettings(long clusterId, long memberId, MemberConfig config) {
     /**
      * History that automatic compaction retains.

@@ -12,5 +12,5 @@ import org.apiguardian.api.API;
  * @param longReads runs large ranges and transactions, and signs tokens
  * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record Pools(Executor shortReads, Executor longReads, Executor maintenance) {}

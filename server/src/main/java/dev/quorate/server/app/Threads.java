@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Timers, pools and other threads of a member, except those of the Raft log. Exceptions of tasks go to the
  * {@link FaultHandler}, so tasks need no guard of their own. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class Threads implements AutoCloseable {
     private static final int POOL_QUEUE_MAX = 10_000;
     private static final int PASSWORD_QUEUE_MAX = 2_000;

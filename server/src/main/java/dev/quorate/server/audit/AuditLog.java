@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AuditLog implements Runnable {
     static final long PENDING_BYTES_MAX = 16 << 20;
     private static final long INTERVAL_MILLIS = 50;

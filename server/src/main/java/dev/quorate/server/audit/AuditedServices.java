@@ -20,7 +20,7 @@ import org.apiguardian.api.API;
  *
  * <p>Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class AuditedServices implements Services {
     private final Services services;
     private final CallAudit audit;

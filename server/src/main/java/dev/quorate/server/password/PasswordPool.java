@@ -29,7 +29,7 @@ import org.apiguardian.api.API;
  *
  * <p>Methods return at once and do not throw. Futures are completed on the executor. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class PasswordPool {
     static final int PENDING_MAX = 1024;
     private static final int REMEMBERED_MAX = 10_000;

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 
 /** Readiness notifier that uses Netty's epoll transport. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class EpollReadyNotice implements ReadinessNotifier {
     /** Creates the notifier; called by {@link java.util.ServiceLoader}. */
     public EpollReadyNotice() {}

@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * Serves the v3 API over gRPC. Connections of other protocols on the same ports are relayed to the
  * {@link dev.quorate.api.transport.HttpEndpoint}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class GrpcApiTransport implements ApiTransport {
     /** Creates the transport; called by {@link java.util.ServiceLoader}. */
     public GrpcApiTransport() {}

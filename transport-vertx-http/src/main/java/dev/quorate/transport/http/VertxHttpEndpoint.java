@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Serves HTTP on the client port, with Vert.x. It listens at a Netty {@code LocalAddress}; the transport that owns the
  * port relays connections to it through a {@code LocalChannel}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class VertxHttpEndpoint implements HttpEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(VertxHttpEndpoint.class);
 

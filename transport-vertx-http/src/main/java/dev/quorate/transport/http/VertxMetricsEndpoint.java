@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Ports for metrics and health checks, with an event loop of their own, so that load of clients does not delay them.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class VertxMetricsEndpoint implements MetricsEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(VertxMetricsEndpoint.class);
     private static final int START_SECONDS_MAX = 10;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd v3.7.1, {@code logUnaryRequestStats} in {@code server/etcdserver/api/v3rpc/interceptor.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class CallStats {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe. Each call may come from another thread if the calls are ordered by a happens-before relation.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public interface ResponseStream extends AutoCloseable {
     /**
      * Produces the next response. May block on disk reads.

@@ -4,7 +4,7 @@ package dev.quorate.wire.rpc;
 import org.apiguardian.api.API;
 
 /** Description of one RPC. Immutable. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public sealed interface Rpc permits UnaryRpc, ServerStreamRpc, StreamRpc {
     /** Number of messages in each direction, in gRPC's terms. */
     enum Kind {

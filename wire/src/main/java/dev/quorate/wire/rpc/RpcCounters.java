@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Counters for the calls of one RPC, with the names of go-grpc-prometheus. All objects for the same RPC and registry
  * share their values, so that transports can count in the same metrics. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RpcCounters {
     private static final double NANOS_PER_SECOND = 1e9;
 

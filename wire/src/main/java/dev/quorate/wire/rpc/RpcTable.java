@@ -32,7 +32,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** The RPCs of the v3 API that this server implements. Constants; thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public final class RpcTable {
     /** Stream of watch requests and events. */
     public static final StreamRpc WATCH = new StreamRpc("etcdserverpb.Watch/Watch", Rpc.Kind.BIDI_STREAMING);

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param method decodes a request and calls the service; throws {@link dev.quorate.api.bytes.MalformedProtoException}
  *     if the request is malformed
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record ServerStreamRpc(
         String name,
         boolean servedByLearners,

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param name full gRPC name
  * @param kind kind of the RPC
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record StreamRpc(String name, Kind kind) implements Rpc {
     @Override
     public boolean servedByLearners() {

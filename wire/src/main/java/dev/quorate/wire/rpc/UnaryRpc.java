@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
  * @param method calls the service
  * @param encoder encodes a response, as one or more consecutive parts. Parts may share memory with the response
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.INTERNAL)
 public record UnaryRpc<Q, A>(
         String name,
         boolean servedByLearners,

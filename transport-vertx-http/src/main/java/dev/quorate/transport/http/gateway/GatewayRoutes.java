@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
 
 /** Routes of the JSON gateway: {@code /v3/} followed by the path of an RPC. Confined to the event loop. */
+@API(status = API.Status.INTERNAL)
 public final class GatewayRoutes implements RouteSet {
     static final String JSON = "application/json";
     private static final int BAD_REQUEST = 400;

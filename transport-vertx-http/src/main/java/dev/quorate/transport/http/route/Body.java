@@ -3,11 +3,13 @@ package dev.quorate.transport.http.route;
 
 import dev.quorate.api.bytes.Bytes;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /**
  * Body of a request or a reply, read piece by piece. The reader requests each piece, so a slow reader slows its source
  * down and pieces do not pile up in memory.
  */
+@API(status = API.Status.INTERNAL)
 public interface Body extends AutoCloseable {
     /** A body without content. */
     Body EMPTY = new Body() {

@@ -2,9 +2,11 @@
 package dev.quorate.transport.http.route;
 
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /** Answers the requests for a path. Thread-safe. */
 @FunctionalInterface
+@API(status = API.Status.INTERNAL)
 public interface Handler {
     /**
      * Answers a request. Must not block the calling thread, which is an event loop.

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 
 /**
  * Request of a client.
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * @param disconnected completes if the client disconnects before it has the whole reply. Handlers that wait for
  *     something use it to stop waiting
  */
+@API(status = API.Status.INTERNAL)
 public record HttpRequest(
         String method,
         String path,

@@ -2,8 +2,10 @@
 package dev.quorate.transport.http.route;
 
 import java.util.Locale;
+import org.apiguardian.api.API;
 
 /** Writes JSON strings as Go's {@code encoding/json} does. */
+@API(status = API.Status.INTERNAL)
 public final class Json {
     private static final int FIRST_PRINTABLE = 0x20;
 

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /**
  * A reply that is complete in memory.
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param headers values by name, in the order in which they are sent
  * @param body may be empty
  */
+@API(status = API.Status.INTERNAL)
 public record Page(int status, Map<String, String> headers, Bytes body) implements Reply {
     /** Name of the header with the type of the body. */
     public static final String TYPE = "Content-Type";

@@ -2,8 +2,10 @@
 package dev.quorate.transport.http.route;
 
 import java.util.Map;
+import org.apiguardian.api.API;
 
 /** Reply to a request. The server adds the headers that all replies share. */
+@API(status = API.Status.INTERNAL)
 public sealed interface Reply permits Page, ReplyStream {
     /**
      * Returns the HTTP status code.

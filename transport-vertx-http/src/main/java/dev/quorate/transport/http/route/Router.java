@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the handler of a request. Paths that are not in their shortest form are redirected, as by Go's
  * {@code ServeMux}. Thread-safe.
  */
+@API(status = API.Status.INTERNAL)
 public final class Router {
     private static final int NOT_FOUND = 404;
     private static final int CONTENT_TOO_LARGE = 413;

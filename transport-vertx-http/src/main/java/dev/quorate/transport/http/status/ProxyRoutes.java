@@ -9,12 +9,14 @@ import dev.quorate.transport.http.route.RouteSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /**
  * Routes of a proxy: metrics and health of a member and of the proxy itself. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/health.go} and {@code metrics.go}.
  */
+@API(status = API.Status.INTERNAL)
 public final class ProxyRoutes implements RouteSet {
     private static final int INTERNAL_ERROR = 500;
 

@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
+import org.apiguardian.api.API;
 
 /** Routes of the status pages, or only of those that etcd serves on its metrics ports. Thread-safe. */
+@API(status = API.Status.INTERNAL)
 public final class StatusRoutes implements RouteSet {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 

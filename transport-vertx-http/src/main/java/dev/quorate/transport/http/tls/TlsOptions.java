@@ -10,12 +10,14 @@ import io.vertx.core.spi.tls.SslContextFactory;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.apiguardian.api.API;
 
 /**
  * TLS options of Vert.x that request a new {@link SSLContext} for each connection, so that the owner of the contexts
  * controls keys and trust, and no session is resumed. Clients check that the certificate belongs to the host that they
  * dialled, unless the trust manager of the context does so itself.
  */
+@API(status = API.Status.INTERNAL)
 public final class TlsOptions extends JdkSSLEngineOptions {
     /** Start of the message by which the JDK reports an alert of TLS. */
     private static final String RECEIVED_ALERT = "Received fatal alert: ";

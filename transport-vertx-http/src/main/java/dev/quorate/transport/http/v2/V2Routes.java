@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 
 /** Routes of the v2 API and of the discovery service. Thread-safe. */
+@API(status = API.Status.INTERNAL)
 public final class V2Routes implements RouteSet {
     private final Services services;
     private final Metrics metrics;
