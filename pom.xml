@@ -26,6 +26,7 @@
     <module>storage-h2</module>
     <module>storage-rocksdb</module>
     <module>storage-bbolt</module>
+    <module>snapshot-bbolt</module>
     <module>security</module>
     <module>server</module>
     <module>keys-v2</module>
@@ -122,6 +123,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>

@@ -11,6 +11,11 @@
     <property name="checks" value="Javadoc"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
   </module>
+  <!-- Deprecated, and repeats the settings that server.config describes. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="MissingJavadoc"/>
+    <property name="files" value="[\\/]boot[\\/]MemberConfig\.java"/>
+  </module>
 
   <module name="TreeWalker">
     <module name="MethodLength">
@@ -29,8 +34,10 @@
       <property name="checkFormat" value="RecordComponentNumber"/>
       <property name="influenceFormat" value="1"/>
     </module>
+    <!-- A deprecated constructor keeps the parameters with which it was released. -->
     <module name="ParameterNumber">
       <property name="max" value="7"/>
+      <property name="ignoreAnnotatedBy" value="Deprecated"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
     </module>
 

@@ -203,10 +203,13 @@ public final class Main {
         return FAILED;
     }
 
+    @SuppressWarnings("deprecation") // also finds implementations of the deprecated port
     static void notifySupervisor(String supervisor, Logger log) {
         try {
             ServiceLoader.load(ReadinessNotifier.class)
                     .findFirst()
+                    .or(() -> ServiceLoader.load(dev.quorate.api.face.ReadyNotice.class)
+                            .findFirst())
                     .orElseThrow(() -> new IOException("no transport on the class path can send the notification"))
                     .send(supervisor);
             log.info("successfully notified init daemon");

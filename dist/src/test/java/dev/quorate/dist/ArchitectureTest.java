@@ -149,6 +149,7 @@ class ArchitectureTest {
                                 "dev.quorate.server.offline",
                                 "com.fasterxml.jackson.core.."),
                         25),
+                new Line(List.of("dev.quorate.snapshot"), List.of(API, "dev.quorate.storage.bbolt"), 1),
                 new Line(List.of("dev.quorate.storage.h2"), List.of(API, FILES, "org.h2.."), 8),
                 new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),

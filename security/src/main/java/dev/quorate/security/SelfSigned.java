@@ -59,7 +59,7 @@ final class SelfSigned {
                     folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             make(cert, key, hosts, years, Instant.ofEpochMilli(nowMillis));
         }
-        return new TlsFiles(cert.toString(), key.toString(), cert.toString(), key.toString(), "", "");
+        return new TlsFiles(cert.toString(), key.toString(), cert.toString(), key.toString(), "", "", false, true);
     }
 
     private static void make(Path cert, Path key, List<String> hosts, int years, Instant now) throws IOException {

@@ -49,7 +49,9 @@ public interface Cluster {
      * @param id member id, unsigned
      * @return false if there is such a member, if there never was one, or if a proxy cannot know
      */
-    boolean isRemoved(long id);
+    default boolean isRemoved(long id) {
+        return false;
+    }
 
     /**
      * Replaces the peer URLs of a member. As in etcd, the syntax of the URLs is not checked.

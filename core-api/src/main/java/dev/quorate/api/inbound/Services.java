@@ -11,9 +11,12 @@ public interface Services {
      * and uses only the result.
      *
      * @param caller the caller
-     * @return the services; the same object for all clients while authentication is disabled
+     * @return the services; the same object for all clients while authentication is disabled, and by default, which
+     *     suits only services without users
      */
-    Services as(Caller caller);
+    default Services as(Caller caller) {
+        return this;
+    }
 
     /**
      * Returns the services with the permissions of a caller, for any number of requests. Each request is checked with
@@ -22,7 +25,9 @@ public interface Services {
      * @param caller the caller
      * @return the services
      */
-    Services asStream(Caller caller);
+    default Services asStream(Caller caller) {
+        return as(caller);
+    }
 
     /**
      * Returns the key-value service.
@@ -77,8 +82,11 @@ public interface Services {
      * Returns the service for users, roles and permissions.
      *
      * @return the service
+     * @throws UnsupportedOperationException by default, which suits only services without users
      */
-    Auth auth();
+    default Auth auth() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no users");
+    }
 
     /**
      * Returns the health service.

@@ -13,6 +13,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public interface Metrics {
     /** Registry that discards all values. */
+    @SuppressWarnings("ClassInitializationDeadlock") // no other code refers to NoMetrics
     Metrics NONE = new NoMetrics();
 
     /** Counter that never decreases. */
@@ -72,7 +73,9 @@ public interface Metrics {
      *
      * @param registration registers the metrics; called once, before the first read or at once
      */
-    void beforeFirstRead(Runnable registration);
+    default void beforeFirstRead(Runnable registration) {
+        registration.run();
+    }
 
     /**
      * Returns the bucket bounds {@code start * factor^n}.

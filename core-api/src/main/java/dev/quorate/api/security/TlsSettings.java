@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.security;
 
+import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -17,6 +18,15 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
     /** No TLS. */
     public static final TlsSettings NONE =
             new TlsSettings(TlsFiles.NONE, CertificateRules.NONE, TlsProtocols.DEFAULTS, false);
+
+    /** Returns the default settings for some files, with the two rules that the files can state. */
+    public static TlsSettings of(TlsFiles files) {
+        return new TlsSettings(
+                files,
+                new CertificateRules(files.clientCertAuth(), List.of(), List.of(), false),
+                TlsProtocols.DEFAULTS,
+                files.selfSigned());
+    }
 
     /**
      * Returns a copy for a self-signed certificate. It has no rules for the certificates of remote parties, as in etcd.

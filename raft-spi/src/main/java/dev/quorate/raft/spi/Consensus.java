@@ -67,13 +67,21 @@ public interface Consensus extends AutoCloseable {
 
     /**
      * Proposes a command that only the leader of a given term may issue. It is dropped unless this member leads in that
-     * term, and is never forwarded to another leader.
+     * term, and is never forwarded to another leader. The default checks the {@link #status} and then proposes, which
+     * leaves a short time in which the leader may change.
      *
      * @param command data of the entry, not empty
      * @param term the term in which this member has decided as the leader
      * @param listener called if the command is dropped
      */
-    void proposeInTerm(Bytes command, long term, DropListener listener);
+    default void proposeInTerm(Bytes command, long term, DropListener listener) {
+        ConsensusStatus now = status();
+        if (now.isLeader() && now.term() == term) {
+            propose(command, listener);
+        } else {
+            listener.dropped(DropReason.NOT_LEADER);
+        }
+    }
 
     /**
      * Requests the index at which a linearizable read can be executed. The leader confirms it only after an entry of
@@ -121,7 +129,9 @@ public interface Consensus extends AutoCloseable {
      *
      * @return names for the health checks, such as {@code raft_log} and {@code apply}; usually empty
      */
-    List<String> stalledWorkers();
+    default List<String> stalledWorkers() {
+        return List.of();
+    }
 
     /** Rejects new proposals, persists accepted ones, and stops all threads. */
     @Override

@@ -42,4 +42,14 @@ public record HardState(long term, long vote, long commit) {
     public int hashCode() {
         return Long.hashCode(term) + 31 * (Long.hashCode(vote) + 31 * Long.hashCode(commit));
     }
+
+    /**
+     * Returns the hard state that a log must write before an entry.
+     *
+     * @deprecated use {@link #commitBefore}
+     */
+    @Deprecated
+    public HardState ahead(Entry entry, HardState written) {
+        return commitBefore(entry, written);
+    }
 }

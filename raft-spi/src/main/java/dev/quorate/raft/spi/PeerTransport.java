@@ -90,7 +90,9 @@ public interface PeerTransport extends AutoCloseable {
          *
          * @param cause the failure
          */
-        void failed(Throwable cause);
+        default void failed(Throwable cause) {
+            throw new IllegalStateException("the peer transport has failed", cause);
+        }
     }
 
     /** Content of a snapshot to be sent. */

@@ -102,4 +102,20 @@ public interface StateMachine {
      * apply thread.
      */
     void flush();
+
+    /**
+     * Does nothing.
+     *
+     * @deprecated Raft calls {@link ConsensusListener#leaderChanged} instead
+     */
+    @Deprecated
+    default void leaderChanged(ConsensusStatus status) {}
+
+    /**
+     * Does nothing.
+     *
+     * @deprecated Raft calls {@link ConsensusListener#removed} instead
+     */
+    @Deprecated
+    default void removed() {}
 }

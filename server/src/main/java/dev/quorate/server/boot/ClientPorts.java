@@ -8,14 +8,21 @@ import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 
 /** Client listeners of a member, one per transport on the class path. Thread-safe. */
 final class ClientPorts implements AutoCloseable {
     private final List<ApiTransport.Running> transports = new ArrayList<>();
+    private final Duration watchProgressInterval;
     private boolean closing;
+
+    ClientPorts(Duration watchProgressInterval) {
+        this.watchProgressInterval = watchProgressInterval;
+    }
 
     /**
      * Initializes the transports without opening a port. This is slow.
@@ -33,8 +40,9 @@ final class ClientPorts implements AutoCloseable {
             return;
         }
         checkOpen();
-        List<ApiTransport> found = ServiceLoader.load(ApiTransport.class).stream()
-                .map(ServiceLoader.Provider::get)
+        List<ApiTransport> found = Stream.concat(
+                        ServiceLoader.load(ApiTransport.class).stream().map(ServiceLoader.Provider::get),
+                        FaceTransport.load(watchProgressInterval))
                 .toList();
         if (found.isEmpty()) {
             throw new BootException("no transport is on the class path to listen on " + settings.clientUrls()

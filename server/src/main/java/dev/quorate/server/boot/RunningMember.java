@@ -75,7 +75,7 @@ public final class RunningMember implements AutoCloseable {
     private final OpenParts parts = new OpenParts();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final ClientPorts clients = new ClientPorts();
+    private final ClientPorts clients;
     private final Object closing = new Object();
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
@@ -84,6 +84,7 @@ public final class RunningMember implements AutoCloseable {
         this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
+        clients = new ClientPorts(config.service().watchProgressInterval());
     }
 
     /**
@@ -96,6 +97,26 @@ public final class RunningMember implements AutoCloseable {
      */
     public static RunningMember start(MemberConfig config) {
         return launch(config).awaitReady();
+    }
+
+    /**
+     * Starts a member and waits until it is ready.
+     *
+     * @deprecated use {@link #start(MemberConfig)} with the configuration of {@link dev.quorate.server.config}
+     */
+    @Deprecated
+    public static RunningMember start(dev.quorate.server.boot.MemberConfig config) {
+        return start(config.grouped());
+    }
+
+    /**
+     * Starts a member without waiting for other members.
+     *
+     * @deprecated use {@link #launch(MemberConfig)} with the configuration of {@link dev.quorate.server.config}
+     */
+    @Deprecated
+    public static RunningMember launch(dev.quorate.server.boot.MemberConfig config) {
+        return launch(config.grouped());
     }
 
     /**

@@ -257,6 +257,11 @@ public final class EmbeddedMember implements AutoCloseable {
             return configure(now -> now.withStorage(storage -> storage.withEngine(name)));
         }
 
+        /** Opens one port for clients, like {@link #listen(String...)}. */
+        public Builder listen(String clientUrl) {
+            return listen(new String[] {clientUrl});
+        }
+
         /**
          * Opens ports for clients in other processes. This requires a transport on the class path.
          *

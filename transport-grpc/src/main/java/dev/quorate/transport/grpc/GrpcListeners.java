@@ -155,9 +155,12 @@ final class GrpcListeners implements ApiTransport.Running {
         }
     }
 
+    @SuppressWarnings("deprecation") // also finds implementations of the deprecated port
     private HttpSide http(Services services, ListenerSettings settings, Metrics metrics) {
         HttpSide side = ServiceLoader.load(HttpEndpoint.class)
                 .findFirst()
+                .or(() -> ServiceLoader.load(dev.quorate.api.face.HttpBranch.class)
+                        .findFirst())
                 .<HttpSide>map(endpoint -> new HttpRelay(
                         endpoint, address -> endpoint.start(address, services, settings, metrics), guardedPool, guard))
                 .orElseGet(NoHttp::new);
