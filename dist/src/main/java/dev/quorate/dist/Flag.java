@@ -18,7 +18,9 @@ record Flag(String name, String type, String fallback, String yamlKey, Support s
         /** Accepted without effect, as in etcd. */
         IGNORED,
         /** Accepted without effect, because the JVM has its own mechanism for this; the server logs a warning. */
-        REPLACED
+        REPLACED,
+        /** Accepted without effect and without a warning, because the server always behaves as if it were set. */
+        BUILT_IN
     }
 
     boolean isBoolean() {

@@ -48,7 +48,7 @@ final class Usage {
                         .append(" '")
                         .append(flag.fallback())
                         .append('\'');
-                if (flag.support() == Flag.Support.REPLACED) {
+                if (flag.support() != Flag.Support.SERVED) {
                     text.append("  (no effect)");
                 }
                 text.append('\n');

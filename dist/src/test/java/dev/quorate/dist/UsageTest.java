@@ -14,4 +14,13 @@ class UsageTest {
                 .contains("etcdctl --endpoints=http://127.0.0.1:2379,http://10.0.0.1:2379 put ")
                 .contains(Path.of("default.etcd").toAbsolutePath().toString());
     }
+
+    @Test
+    void marksFlagsWithoutEffect() {
+        assertThat(Usage.flags(Flags.load()).lines())
+                .contains(
+                        "  --backend-bbolt-freelist-type ''  (no effect)",
+                        "  --socket-reuse-address 'false'  (no effect)",
+                        "  --socket-reuse-port 'false'");
+    }
 }
