@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * Metrics in the text format of Prometheus, with exactly the names of their registration.
  *
  * <p>The Prometheus library appends {@code _total} to all counters, but etcd has counters without it. This class
- * therefore writes names and text itself and uses the library only to count. Thread-safe.
+ * therefore keeps the counters and writes their text itself. Thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class PrometheusMetrics implements Metrics {
