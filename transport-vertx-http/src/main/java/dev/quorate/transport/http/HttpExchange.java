@@ -53,7 +53,9 @@ final class HttpExchange {
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9!$%&'()*+,.:;=\\[\\]_~-]*");
     private static final int INTERNAL_ERROR = 500;
-    private static final String OLD_GATEWAY = "/v3beta/";
+
+    /** Prefix of the gateway, also as in etcd 3.3 and after the scheme and host that a proxy may send. */
+    private static final Pattern GATEWAY = Pattern.compile("^(?:[A-Za-z]+://[^/?]*)?/v3(?:beta)?/");
 
     private final Settings settings;
     private final HttpServerRequest request;
@@ -82,9 +84,9 @@ final class HttpExchange {
     static void serve(Settings settings, HttpServerRequest request) {
         Connection connection = settings.connections().apply(request.remoteAddress());
         if (settings.webSockets()
-                && WebSocketExchange.accepts(request)
+                && WebSocketExchange.accepts(request, target(request))
                 && refusal(settings, request, connection) == null) {
-            WebSocketExchange.open(settings, request, connection.caller());
+            WebSocketExchange.open(settings, request, target(request), connection.caller());
         } else {
             new HttpExchange(settings, request, connection).serve();
         }
@@ -113,14 +115,13 @@ final class HttpExchange {
             headers.put(name, request.headers().getAll(name));
         }
         settings.router()
-                .serve(request.method().name(), target(), headers, requestBody, caller(), disconnected)
+                .serve(request.method().name(), target(request), headers, requestBody, caller(), disconnected)
                 .whenComplete((reply, failure) -> loop.runOnContext(now -> reply(reply, failure)));
     }
 
-    /** Replaces the prefix of the gateway in etcd 3.3. */
-    private String target() {
-        String uri = request.uri();
-        return uri.startsWith(OLD_GATEWAY) ? "/v3/" + uri.substring(OLD_GATEWAY.length()) : uri;
+    /** Returns the target of a request. For the gateway, it begins with {@code /v3/}. */
+    private static String target(HttpServerRequest request) {
+        return GATEWAY.matcher(request.uri()).replaceFirst("/v3/");
     }
 
     private Caller caller() {

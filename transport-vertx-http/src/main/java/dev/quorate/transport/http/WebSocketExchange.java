@@ -45,12 +45,12 @@ final class WebSocketExchange {
     }
 
     /** Returns whether a request opens a WebSocket to the gateway. */
-    static boolean accepts(HttpServerRequest request) {
-        return request.uri().startsWith(GATEWAY) && "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+    static boolean accepts(HttpServerRequest request, String target) {
+        return target.startsWith(GATEWAY) && "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
     }
 
     /** Accepts the WebSocket and serves the request. */
-    static void open(HttpExchange.Settings settings, HttpServerRequest request, Caller caller) {
+    static void open(HttpExchange.Settings settings, HttpServerRequest request, String target, Caller caller) {
         Context loop = settings.vertx().getOrCreateContext();
         Map<String, List<String>> headers = Map.of("Authorization", List.of(token(request)));
         request.toWebSocket()
@@ -58,7 +58,7 @@ final class WebSocketExchange {
                     WebSocketExchange exchange = new WebSocketExchange(socket, loop);
                     Body messages = exchange.messages();
                     settings.router()
-                            .serve("POST", request.uri(), headers, messages, caller, exchange.disconnected)
+                            .serve("POST", target, headers, messages, caller, exchange.disconnected)
                             .whenComplete(
                                     (answer, failure) -> loop.runOnContext(now -> exchange.reply(answer, failure)));
                 })

@@ -140,6 +140,7 @@ final class GatewayCall {
     private Caller caller() {
         String token = request.header("Grpc-Metadata-Token")
                 .or(() -> request.header("Authorization"))
+                .or(() -> request.header("Grpc-Metadata-Authorization"))
                 .orElse("");
         return Caller.client(
                 token.startsWith(BEARER) ? token.substring(BEARER.length()) : token,
