@@ -25,6 +25,7 @@ final class V2Registry implements Registry {
     private static final String CONFIG = "_config";
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
+    private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
     private static final int KEY_NOT_FOUND = 100;
     private static final int KEY_EXISTS = 105;
@@ -134,7 +135,8 @@ final class V2Registry implements Registry {
             return Map.of();
         }
         if (!(JsonTree.parse(response.body()) instanceof Map<?, ?> answer)) {
-            throw new IOException("discovery: bad discovery endpoint");
+            throw new IOException("discovery: bad discovery endpoint"
+                    + (response.statusCode() == NOT_FOUND ? " (its server needs --enable-v2)" : ""));
         }
         if (request.build().uri().getQuery().equals("quorum=true")) {
             index = response.headers().firstValueAsLong("X-Etcd-Index").orElse(0);

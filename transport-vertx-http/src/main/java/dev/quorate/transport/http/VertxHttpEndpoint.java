@@ -66,6 +66,8 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                         : new StatusRoutes(services, shown, shown::text));
         if (http.v2()) {
             sets.add(new V2Routes(services, shown, shown::text, InstantSource.system()::millis));
+        } else if (!(services instanceof ProxyServices)) { // a proxy has no such flag
+            sets.add(V2Routes.disabled());
         }
         start(localAddress, AccessRules.of(http), http.gateway(), running -> {
             if (http.gateway()) {

@@ -20,6 +20,8 @@ import org.apiguardian.api.API;
 /** Routes of the v2 API and of the discovery service. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class V2Routes implements RouteSet {
+    private static final int NOT_FOUND = 404;
+
     private final Services services;
     private final Metrics metrics;
     private final Supplier<String> metricsText;
@@ -38,6 +40,15 @@ public final class V2Routes implements RouteSet {
         this.metrics = metrics;
         this.metricsText = metricsText;
         this.wallMillis = wallMillis;
+    }
+
+    /** Returns the routes of a member that does not serve the v2 API. They answer 404 and name the flag. */
+    public static RouteSet disabled() {
+        Handler notFound = request -> CompletableFuture.completedFuture(
+                Page.error(
+                        NOT_FOUND,
+                        "404 page not found\nThe v2 API and the discovery service are off: start the server with --enable-v2."));
+        return () -> Map.of("/v2", notFound, "/v2/", notFound, "/new", notFound);
     }
 
     @Override
