@@ -49,14 +49,7 @@ final class CommandLineRun {
 
     /** Returns standard output, the line of the error and the exit code, with server-specific values masked. */
     String run(CommandLine line) throws IOException, InterruptedException {
-        List<String> arguments = line.arguments().stream().map(this::replace).toList();
-        Map<String, String> environment = new HashMap<>(line.environment());
-        if (!String.join(" ", arguments).contains("--endpoints")) {
-            environment.put("ETCDCTL_ENDPOINTS", endpoint);
-        }
-        Program result = inProcess && !line.process()
-                ? runHere(line, arguments, environment)
-                : runProcess(line, arguments, environment);
+        Program result = result(line);
         Matcher granted = GRANTED.matcher(result.out());
         if (granted.find()) {
             lease = granted.group(1);
@@ -76,6 +69,19 @@ final class CommandLineRun {
             text = text.replaceAll("\\b([0-9]+ kB|[2-9][0-9]{4})\\b", "SIZE");
         }
         return masks.apply(line.text(), text.replace(folder.toString(), "DIR"));
+    }
+
+    /** Returns the exit code and the whole output. */
+    Program result(CommandLine line) throws IOException, InterruptedException {
+        List<String> arguments = line.arguments().stream().map(this::replace).toList();
+        Map<String, String> environment = new HashMap<>(line.environment());
+        environment.replaceAll((name, value) -> replace(value));
+        if (!String.join(" ", arguments).contains("--endpoints")) {
+            environment.put("ETCDCTL_ENDPOINTS", endpoint);
+        }
+        return inProcess && !line.process()
+                ? runHere(line, arguments, environment)
+                : runProcess(line, arguments, environment);
     }
 
     private String replace(String word) {
