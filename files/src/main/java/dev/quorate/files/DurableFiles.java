@@ -3,6 +3,8 @@ package dev.quorate.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileVisitResult;
@@ -16,7 +18,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class DurableFiles {
+    private static final Set<Object> RESERVED = ConcurrentHashMap.newKeySet();
+
     private DurableFiles() {}
 
     /** Creates a directory and its missing parents, durably and for the owner only. An existing one stays as it is. */
@@ -53,6 +61,22 @@ public final class DurableFiles {
         Files.createFile(file, permissions(file, "rw-------"));
     }
 
+    /** Restricts an existing directory to its owner. */
+    public static void makeDirectoryPrivate(Path folder) throws IOException {
+        if (isPosix(folder)) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    /**
+     * Opens a channel that syncs an existing file. An interrupt does not close it. Unlike {@code FileDescriptor.sync},
+     * its {@code force} also flushes the drive on macOS. Close it together with the file's other descriptors, because
+     * closing it drops the locks of the process.
+     */
+    public static AsynchronousFileChannel openForSync(Path file) throws IOException {
+        return AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
+    }
+
     private static FileAttribute<?>[] permissions(Path path, String mode) {
         return isPosix(path)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
@@ -63,11 +87,21 @@ public final class DurableFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Makes the entries of a directory durable. */
+    /** Makes the entries of a directory durable, even if the thread is interrupted. */
     public static void syncDirectory(Path folder) throws IOException {
-        if (isPosix(folder)) {
-            try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-                entries.force(true);
+        boolean interrupted = Thread.interrupted();
+        try {
+            for (boolean done = !isPosix(folder); !done; ) {
+                try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
+                    entries.force(true);
+                    done = true;
+                } catch (ClosedByInterruptException e) {
+                    interrupted |= Thread.interrupted();
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }
@@ -142,5 +176,26 @@ public final class DurableFiles {
         } catch (OverlappingFileLockException e) {
             return false;
         }
+    }
+
+    /**
+     * Reserves an existing file or directory for one user in this process. Call it before a file is opened to be
+     * locked: a second user that opens the file, finds it locked and closes it would drop the lock of the first.
+     *
+     * @return the action that ends the reservation, or null if the path is reserved already
+     */
+    public static @Nullable Runnable tryReserve(Path path) throws IOException {
+        Path real = path.toRealPath();
+        Object identity = Files.readAttributes(real, BasicFileAttributes.class).fileKey();
+        List<Object> key = List.of(real, Objects.requireNonNullElse(identity, real));
+        if (!RESERVED.add(key)) {
+            return null;
+        }
+        AtomicBoolean held = new AtomicBoolean(true);
+        return () -> {
+            if (held.getAndSet(false)) {
+                RESERVED.remove(key);
+            }
+        };
     }
 }
