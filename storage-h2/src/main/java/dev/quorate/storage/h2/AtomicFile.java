@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The journal also contains the size of the content, so that a truncated file is not mistaken for an older version.
  * If a block does not match its checksum, the read fails, and so do all later writes and syncs.
  *
- * <p>The journal is read by {@link #tryLock}, which must be called first. Thread-safe.
+ * <p>The journal is read by {@link #tryLock}, which must be called first. A read-only file keeps the blocks of the
+ * journal in memory, and its syncs write nothing. Thread-safe.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // uses its own lock
 final class AtomicFile extends FileBase {
@@ -43,6 +44,7 @@ final class AtomicFile extends FileBase {
     private static final long MAGIC_UNSUMMED = 0x51554F_4A524E_3101L;
 
     private final FileChannel file;
+    private final boolean readOnly;
     private final SummedBlocks blocks;
     private final Opener journalOpener;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -55,10 +57,13 @@ final class AtomicFile extends FileBase {
 
     /** Opens the journal. */
     interface Opener {
+        /** Returns null if the file is read-only and has no journal. */
+        @Nullable
         FileChannel open() throws IOException;
     }
 
-    AtomicFile(FileChannel file, Opener journalOpener) throws IOException {
+    AtomicFile(FileChannel file, boolean readOnly, Opener journalOpener) throws IOException {
+        this.readOnly = readOnly;
         this.file = file;
         this.journalOpener = journalOpener;
         this.blocks = new SummedBlocks(file);
@@ -71,7 +76,9 @@ final class AtomicFile extends FileBase {
         if (held != null) {
             FileChannel opened = journalOpener.open();
             journal = opened;
-            recover(opened);
+            if (opened != null) {
+                recover(opened);
+            }
         }
         return held;
     }
@@ -103,11 +110,12 @@ final class AtomicFile extends FileBase {
             int at = HEAD + count * Long.BYTES + i * BLOCK;
             written.put(all.getLong(HEAD + i * Long.BYTES), Arrays.copyOfRange(all.array(), at, at + BLOCK));
         }
-        if (count > 0) {
+        if (count > 0 && !readOnly) {
             blocks.write(written, sizeThen);
             written.clear();
         }
-        if (blocks.room() < sizeThen) {
+        long whole = blocks.room() / CONTENT;
+        if (whole + written.tailMap(whole).size() < SummedBlocks.blocks(sizeThen)) {
             throw new IOException(
                     "the file has " + file.size() + " bytes instead of " + SummedBlocks.blocks(sizeThen) * BLOCK);
         }
@@ -144,7 +152,7 @@ final class AtomicFile extends FileBase {
         lock.writeLock().lock();
         try {
             check();
-            if (changed) {
+            if (changed && !readOnly) {
                 sync();
             }
         } catch (IOException e) {
@@ -232,6 +240,9 @@ final class AtomicFile extends FileBase {
         lock.writeLock().lock();
         try {
             check();
+            if (at > 0 && written.size() > BLOCKS_MAX) {
+                force(true); // never between a chunk and the header at 0 that refers to it
+            }
             int total = source.remaining();
             for (long gap = SummedBlocks.blocks(size); gap < at / CONTENT; gap++) {
                 written.put(gap, new byte[BLOCK]); // every block of the file has a checksum
@@ -250,9 +261,6 @@ final class AtomicFile extends FileBase {
             }
             size = Math.max(size, at + total);
             changed = true;
-            if (written.size() > BLOCKS_MAX) {
-                force(true);
-            }
             return total;
         } finally {
             lock.writeLock().unlock();

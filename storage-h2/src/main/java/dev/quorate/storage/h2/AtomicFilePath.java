@@ -25,8 +25,9 @@ public final class AtomicFilePath extends FilePathWrapper {
     public FileChannel open(String mode) throws IOException {
         FileChannel file = getBase().open(mode);
         try {
-            return new AtomicFile(
-                    file, () -> FilePath.get(getBase() + JOURNAL_SUFFIX).open("rw"));
+            FilePath journal = FilePath.get(getBase() + JOURNAL_SUFFIX);
+            boolean readOnly = "r".equals(mode);
+            return new AtomicFile(file, readOnly, () -> readOnly && !journal.exists() ? null : journal.open(mode));
         } catch (IOException e) {
             file.close();
             throw e;

@@ -5,6 +5,11 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -17,7 +22,7 @@ import org.h2.store.fs.FilePath;
 @API(status = API.Status.EXPERIMENTAL)
 public final class H2EngineProvider implements StorageEngineProvider {
     static final String FILE = "quorate.mv.db";
-    private static final int CACHE_MEGABYTES = 64;
+    private static final String SCHEMES = AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":";
 
     static {
         // If assertions are enabled, H2 2.4.240 fails an assertion of its own when a file is compacted: it mistakes a
@@ -49,31 +54,56 @@ public final class H2EngineProvider implements StorageEngineProvider {
 
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
-        return open(AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":", directory, buckets);
+        return open(SCHEMES, directory, buckets, false);
     }
 
-    static StorageEngine open(String scheme, Path directory, List<Bucket> buckets) {
+    @Override
+    public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
+        return open(SCHEMES, directory, buckets, true);
+    }
+
+    static StorageEngine open(String scheme, Path directory, List<Bucket> buckets, boolean readOnly) {
         Path file = directory.resolve(FILE);
+        String name = scheme + file.toAbsolutePath();
+        FilePath path = FilePath.get(name);
+        if (readOnly ? !path.exists() : path.exists() && !path.canWrite()) {
+            throw new StorageException(
+                    "cannot open the store " + file + (readOnly ? ": it does not exist" : ": it is not writable"),
+                    null);
+        }
+        ChunkFile chunks = new ChunkFile();
         MVStore store = null;
         try {
+            chunks.open(name, readOnly, null);
             store = new MVStore.Builder()
-                    .fileName(scheme + file.toAbsolutePath())
+                    .adoptFileStore(chunks)
                     .autoCommitDisabled()
                     .autoCommitBufferSize(0)
-                    .cacheSize(CACHE_MEGABYTES)
                     .open();
             store.setVersionsToKeep(0);
             return new MvStoreEngine(store, file, buckets);
-        } catch (MVStoreException | IllegalArgumentException e) {
+        } catch (MVStoreException | IllegalArgumentException | OverlappingFileLockException e) {
             if (store != null) {
                 store.closeImmediately();
+            } else {
+                chunks.discard();
             }
             throw new StorageException("cannot open the store " + file + ": " + reason(e), e);
         }
     }
 
+    /** Opens an empty file for the content of a store. */
+    static FileChannel create(Path directory) throws IOException {
+        Path file = directory.resolve(FILE).toAbsolutePath();
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        return FilePath.get(SCHEMES + file).open("rw");
+    }
+
     private static String reason(RuntimeException e) {
-        if (e instanceof MVStoreException store && store.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
+        if (e instanceof OverlappingFileLockException
+                || (e instanceof MVStoreException store && store.getErrorCode() == DataUtils.ERROR_FILE_LOCKED)) {
             return "it is in use by another engine";
         }
         return MvStoreEngine.reason(e);

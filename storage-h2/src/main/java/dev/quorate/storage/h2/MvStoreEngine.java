@@ -10,9 +10,7 @@ import dev.quorate.api.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +45,9 @@ final class MvStoreEngine implements StorageEngine {
     private static final int FILL_PERCENT = 95;
     private static final int MOVED_BYTES_MIN = 16 << 20;
     private static final int MOVED_BYTES_MAX = 64 << 20;
+    private static final int FREE_BYTES_MIN = 256 << 10;
     private static final int ROUNDS_MAX = 1000;
+    private static final int COPY_BYTES = 1 << 20;
     private static final String MARK_MAP = "quorate.mark";
 
     private final MVStore store;
@@ -79,7 +79,7 @@ final class MvStoreEngine implements StorageEngine {
         if (file != null) {
             store.sync(); // fails if MVStore skipped damaged chunks while it searched for the newest version
         }
-        committer = file == null ? null : new Committer(this);
+        committer = file == null || store.isReadOnly() ? null : new Committer(this);
         if (committer != null) {
             committer.start();
         }
@@ -106,6 +106,7 @@ final class MvStoreEngine implements StorageEngine {
 
     @Override
     public void write(WriteBatch batch, long nextMark) {
+        checkWritable();
         synchronized (writing) {
             check();
             if (nextMark < mark) {
@@ -185,6 +186,12 @@ final class MvStoreEngine implements StorageEngine {
         }
     }
 
+    private void checkWritable() {
+        if (store.isReadOnly()) {
+            throw new IllegalStateException("the store " + file + " is open for reading only");
+        }
+    }
+
     private StorageException failed(String what, RuntimeException cause) {
         failure = cause;
         return new StorageException(what + " the store " + file + ": " + reason(cause), cause);
@@ -195,7 +202,12 @@ final class MvStoreEngine implements StorageEngine {
         synchronized (writing) {
             check();
             try {
-                store.commit();
+                if (!store.isReadOnly()) {
+                    if (store.getFileStore() instanceof ChunkFile chunks) {
+                        chunks.rewriteSparseChunks(store);
+                    }
+                    store.commit();
+                }
                 return mark;
             } catch (MVStoreException e) {
                 throw failed("cannot commit", e);
@@ -311,22 +323,26 @@ final class MvStoreEngine implements StorageEngine {
 
     @Override
     public void checkpoint(Path target) {
-        Path from = file;
-        if (from == null) {
+        if (file == null) {
             throw new StorageException("a store in memory has no files to copy", null);
         }
-        try {
-            Files.createDirectories(target);
-            synchronized (this) {
-                flush(); // after this, nothing is written to the file until the lock is released
-                Files.copy(from, target.resolve(from.getFileName()));
-                try (FileChannel copy =
-                        FileChannel.open(target.resolve(from.getFileName()), StandardOpenOption.WRITE)) {
-                    copy.force(true);
-                }
+        try (FileChannel copy = H2EngineProvider.create(target)) {
+            if (copy.tryLock(0, Long.MAX_VALUE, false) == null) {
+                throw new IOException("it is in use by another engine");
             }
-        } catch (IOException e) {
-            throw new StorageException("cannot copy the store to " + target, e);
+            copyTo(copy);
+            copy.force(true);
+        } catch (IOException | MVStoreException e) {
+            throw new StorageException("cannot copy the store to " + target + ": " + reason(e), e);
+        }
+    }
+
+    /** Reads through the open file, because closing a second descriptor would drop its lock. */
+    private synchronized void copyTo(FileChannel copy) throws IOException {
+        flush(); // after this, nothing is written to the file until the monitor is released
+        long size = store.getFileStore().size();
+        for (long at = 0; at < size; at += COPY_BYTES) {
+            copy.write(store.getFileStore().readFully(null, at, (int) Math.min(COPY_BYTES, size - at)), at);
         }
     }
 
@@ -344,6 +360,7 @@ final class MvStoreEngine implements StorageEngine {
     @Override
     public void compact() {
         checkOpen();
+        checkWritable();
         if (file == null) {
             return;
         }
@@ -381,13 +398,10 @@ final class MvStoreEngine implements StorageEngine {
         flush();
         synchronized (writing) {
             check();
-            int retention = store.getRetentionTime();
             try {
                 step.run();
             } catch (MVStoreException e) {
                 throw failed("cannot compact", e);
-            } finally {
-                store.setRetentionTime(retention);
             }
         }
         flush();
@@ -406,7 +420,6 @@ final class MvStoreEngine implements StorageEngine {
             long before = store.getFileStore().size();
             int limit = bytes;
             compactSome(() -> {
-                store.setRetentionTime(0);
                 store.commit(); // frees chunks without live pages
                 chunks.compactMoveChunks(FILL_PERCENT, limit, store);
             });
@@ -418,7 +431,7 @@ final class MvStoreEngine implements StorageEngine {
 
     private boolean hasMuchFreeSpace() {
         long used = liveBytes.get();
-        return store.getFileStore().size() > used + used / 4 + MOVED_BYTES_MIN;
+        return store.getFileStore().size() > used + used / 4 + FREE_BYTES_MIN;
     }
 
     @Override

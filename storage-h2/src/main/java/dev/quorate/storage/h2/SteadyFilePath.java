@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apiguardian.api.API;
 import org.h2.store.fs.FileBase;
 import org.h2.store.fs.FilePathWrapper;
@@ -17,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Path of files that stay open when a thread is interrupted.
  *
  * <p>A {@link FileChannel} is closed if a thread that uses it is interrupted, which embedding programs may do.
- * {@link RandomAccessFile} is not. Reads and writes of a file are serialized.
+ * {@link RandomAccessFile} is not. Reads and writes of a file are serialized. A process can open a file only once at a
+ * time, because closing a second descriptor would drop its lock.
  */
 @API(status = API.Status.INTERNAL)
 public final class SteadyFilePath extends FilePathWrapper {
@@ -33,20 +38,41 @@ public final class SteadyFilePath extends FilePathWrapper {
 
     @Override
     public FileChannel open(String mode) throws IOException {
-        Path path = Path.of(unwrap().toString());
+        Path path = Path.of(unwrap().toString()).toAbsolutePath();
         boolean write = !"r".equals(mode);
-        if (write && path.getParent() != null) {
-            Files.createDirectories(path.getParent());
+        if (write && !Files.exists(path)) {
+            Path folder = Objects.requireNonNull(path.getParent());
+            DurableFiles.createPrivateDirectories(folder);
+            DurableFiles.createPrivateFile(path);
+            DurableFiles.syncDirectory(folder);
         }
-        return new SteadyFile(new RandomAccessFile(path.toFile(), write ? "rw" : "r"));
+        Runnable release = DurableFiles.tryReserve(path);
+        if (release == null) {
+            throw new OverlappingFileLockException();
+        }
+        RandomAccessFile file = null;
+        try {
+            file = new RandomAccessFile(path.toFile(), write ? "rw" : "r");
+            return new SteadyFile(file, write ? DurableFiles.openForSync(path) : null, release);
+        } catch (IOException e) {
+            release.run();
+            if (file != null) {
+                file.close();
+            }
+            throw e;
+        }
     }
 
     /** One open file. */
     private static final class SteadyFile extends FileBase {
         private final RandomAccessFile file;
+        private final @Nullable AsynchronousFileChannel syncs; // null if the file is read-only
+        private final Runnable release;
 
-        SteadyFile(RandomAccessFile file) {
+        SteadyFile(RandomAccessFile file, @Nullable AsynchronousFileChannel syncs, Runnable release) {
             this.file = file;
+            this.syncs = syncs;
+            this.release = release;
         }
 
         @Override
@@ -111,7 +137,9 @@ public final class SteadyFilePath extends FilePathWrapper {
 
         @Override
         public void force(boolean metadata) throws IOException {
-            file.getFD().sync();
+            if (syncs != null) {
+                syncs.force(metadata);
+            }
         }
 
         @Override
@@ -121,7 +149,11 @@ public final class SteadyFilePath extends FilePathWrapper {
 
         @Override
         protected void implCloseChannel() throws IOException {
-            file.close();
+            try (syncs) {
+                file.close();
+            } finally {
+                release.run();
+            }
         }
     }
 }

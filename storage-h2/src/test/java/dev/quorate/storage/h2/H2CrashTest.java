@@ -62,8 +62,13 @@ final class H2CrashTest {
             disk.losePowerAfter(random.nextInt(80));
             flushed = Math.max(flushed, run(random));
             disk.restart();
-            try (StorageEngine engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS)) {
-                long held = batches.check(engine);
+            try {
+                long read = readWithoutWrites(disk);
+                long held;
+                try (StorageEngine engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, false)) {
+                    held = batches.check(engine);
+                }
+                assertThat(read).as("batches that a reader finds").isEqualTo(held);
                 if (held < flushed) {
                     return "crash " + crash + ": " + flushed + " were flushed, " + held + " are there";
                 }
@@ -75,12 +80,25 @@ final class H2CrashTest {
         return "";
     }
 
+    /** Returns the number of batches that a read-only engine finds on a disk that refuses all changes. */
+    private long readWithoutWrites(CrashDisk disk) {
+        if (!disk.exists(SCHEME.substring(SCHEME.indexOf(':') + 1) + DIRECTORY.resolve(H2EngineProvider.FILE))) {
+            return 0;
+        }
+        disk.losePowerAfter(0);
+        try (StorageEngine engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, true)) {
+            return batches.check(engine);
+        } finally {
+            disk.restart();
+        }
+    }
+
     /** Writes until the power fails. Returns the last flushed batch. */
     private long run(Random random) {
         long flushed = 0;
         StorageEngine engine = null;
         try {
-            engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS);
+            engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, false);
             long number = batches.check(engine);
             while (true) {
                 number++;
