@@ -31,16 +31,15 @@ final class BatchEncoder implements WriteBatch.Visitor {
         batch.forEach(this);
     }
 
-    void putMark(byte[] markKey, long mark) {
-        ensure(OVERHEAD + markKey.length + Long.BYTES);
+    void putMark(byte[] markKey, byte[] record) {
+        ensure(OVERHEAD + markKey.length + record.length);
         buffer[size++] = 1;
         varint(markKey.length);
         System.arraycopy(markKey, 0, buffer, size, markKey.length);
         size += markKey.length;
-        varint(Long.BYTES);
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            buffer[size++] = (byte) (mark >>> shift);
-        }
+        varint(record.length);
+        System.arraycopy(record, 0, buffer, size, record.length);
+        size += record.length;
         count++;
     }
 

@@ -2,14 +2,19 @@
 package dev.quorate.storage.rocksdb;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.files.DurableFiles;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +27,6 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteOptions;
 
 /**
  * A storage engine on RocksDB. Its write-ahead log is disabled, because the Raft log serves the same purpose.
@@ -31,58 +35,109 @@ import org.rocksdb.WriteOptions;
  * is therefore atomic for all buckets, and a crash leaves a prefix of the batches. The mark has a key that consists of
  * a single zero byte; rows cannot have this key, because theirs are not empty. A batch is encoded in RocksDB's format
  * and takes one call into native code.
+ *
+ * <pre>
+ * value of the mark's key: mark (8), length of all keys and values (8), RocksDB's sequence number of this write (8)
+ * </pre>
+ *
+ * <p>The length is valid if no write followed. Otherwise, and if the value has only the mark, as older versions wrote
+ * it, the rows are counted when the store is opened.
  */
 final class RocksEngine implements StorageEngine {
     private static final byte[] MARK_KEY = {0};
+    private static final String FILES_VERSION = "rocksdb.current-super-version-number";
+    private static final int RECORD_BYTES = 3 * Long.BYTES;
+    private static final int KEY_OVERHEAD_BYTES = 9; // in a table: the bucket, and RocksDB's sequence number and type
 
     private final Path directory;
     private final RocksOptions options;
     private final RocksDB db;
     private final boolean[] known = new boolean[256];
     private final NativeGate gate = new NativeGate();
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final StoreLock lock;
+    private final boolean readOnly;
+    private final WriteStalls stalls;
+    private final LiveBytes sizes = new LiveBytes(this); // guarded by this
+    private final CompactRangeOptions defragmentation = new CompactRangeOptions()
+            .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
+            .setCanceled(false);
     private final ReadOptions plain = new ReadOptions().setVerifyChecksums(true);
     private final ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
     private final BatchEncoder encoder = new BatchEncoder();
     private final AtomicLong unflushedBytes = new AtomicLong();
-    private final AtomicLong deletedRows = new AtomicLong(); // upper bound of deleted rows that still occupy space
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet(); // open cursors and snapshots
-    private int checkedDeletes; // guarded by this
+    private volatile long liveBytes = -1; // negative until the rows of a read-only store are counted
     private volatile long mark;
-    private volatile @Nullable RocksDBException failure;
+    private volatile @Nullable Exception failure;
 
-    private RocksEngine(Path directory, RocksOptions options, RocksDB db, List<Bucket> buckets) {
+    private RocksEngine(
+            Path directory,
+            RocksOptions options,
+            RocksDB db,
+            List<Bucket> buckets,
+            StoreLock lock,
+            boolean readOnly,
+            WriteStalls stalls) {
         this.directory = directory;
         this.options = options;
         this.db = db;
+        this.lock = lock;
+        this.readOnly = readOnly;
+        this.stalls = stalls;
         buckets.forEach(bucket -> known[bucket.number()] = true);
-        mark = mark(plain);
     }
 
-    static RocksEngine open(Path directory, List<Bucket> buckets) {
-        StoreFiles.check(directory);
+    /**
+     * Opens a store.
+     *
+     * @param clock measures write stalls; null to measure nothing
+     */
+    static RocksEngine open(
+            Path directory, List<Bucket> buckets, boolean readOnly, @Nullable Clock clock, Metrics metrics) {
+        StoreLock lock = StoreLock.acquire(directory, readOnly);
         RocksOptions options = new RocksOptions();
-        RocksDB db = null;
+        RocksEngine engine = null;
+        boolean opened = false;
         try {
-            db = RocksDB.open(options.options(), directory.toString());
-            return new RocksEngine(directory, options, db, buckets);
-        } catch (RocksDBException | StorageException e) {
-            if (db != null) {
-                db.close();
-            }
-            options.close();
+            StoreFiles.check(directory, readOnly);
+            RocksDB db = readOnly
+                    ? RocksDB.openReadOnly(options.options().setCreateIfMissing(false), directory.toString())
+                    : RocksDB.open(options.options(), directory.toString());
+            engine = new RocksEngine(directory, options, db, buckets, lock, readOnly, new WriteStalls(clock, metrics));
+            engine.load();
+            opened = true;
+            return engine;
+        } catch (RocksDBException e) {
             String text = String.valueOf(e.getMessage());
             boolean used = text.contains("lock hold by current process") || text.contains("While lock file");
             throw new StorageException(
                     "cannot open the store in " + directory + ": "
                             + (used ? "it is in use by another engine: " + text : text),
                     e);
+        } finally {
+            if (engine == null) {
+                options.close();
+                lock.close();
+            } else if (!opened) {
+                engine.closeNative();
+            }
+        }
+    }
+
+    private void load() {
+        ByteBuffer record = record(plain);
+        mark = record.getLong();
+        if (record.limit() == RECORD_BYTES && record.getLong(2 * Long.BYTES) == db.getLatestSequenceNumber()) {
+            liveBytes = record.getLong();
+        } else if (!readOnly) {
+            liveBytes = countLiveBytes();
         }
     }
 
     @Override
     public synchronized void write(WriteBatch batch, long nextMark) {
-        RocksDBException before = failure;
+        checkWritable();
+        Exception before = failure;
         if (before != null) {
             throw new StorageException("the store in " + directory + " is unusable after an earlier failure", before);
         }
@@ -90,26 +145,41 @@ final class RocksEngine implements StorageEngine {
             throw new IllegalArgumentException("mark " + nextMark + " follows " + mark);
         }
         gate.check();
-        checkedDeletes = 0;
         check(batch);
-        encoder.begin(batch);
-        // A restore writes ascending keys with one mark. Without the mark its tables do not overlap, and RocksDB need
-        // not merge them.
-        if (nextMark != mark) {
-            encoder.putMark(MARK_KEY, nextMark);
-        }
-        byte[] encoded = encoder.finish();
         gate.enter();
-        try (org.rocksdb.WriteBatch rows = new org.rocksdb.WriteBatch(encoded)) {
-            db.write(unlogged, rows);
+        try {
+            long nextLiveBytes = liveBytes + sizes.growth(batch);
+            try (org.rocksdb.WriteBatch rows = new org.rocksdb.WriteBatch(encode(batch, nextMark, nextLiveBytes))) {
+                stalls.write(db, rows);
+            }
             mark = nextMark;
+            liveBytes = nextLiveBytes;
             unflushedBytes.addAndGet(batch.sizeBytes());
-            deletedRows.addAndGet(checkedDeletes);
-        } catch (RocksDBException e) {
+        } catch (RocksDBException | StorageException e) {
             failure = e;
             throw new StorageException("cannot write to the store in " + directory + ": " + e.getMessage(), e);
         } finally {
             gate.leave();
+        }
+    }
+
+    private byte[] encode(WriteBatch batch, long nextMark, long nextLiveBytes) {
+        encoder.begin(batch);
+        // A restore writes ascending keys with one mark. Without the mark its tables do not overlap, and RocksDB need
+        // not merge them.
+        if (nextMark != mark || !sizes.appendsOnly()) {
+            ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES)
+                    .putLong(nextMark)
+                    .putLong(nextLiveBytes)
+                    .putLong(db.getLatestSequenceNumber() + batch.size() + 1);
+            encoder.putMark(MARK_KEY, record.array());
+        }
+        return encoder.finish();
+    }
+
+    private void checkWritable() {
+        if (readOnly) {
+            throw new IllegalStateException("the store in " + directory + " is open for reading only");
         }
     }
 
@@ -124,7 +194,6 @@ final class RocksEngine implements StorageEngine {
             @Override
             public void delete(Bucket bucket, byte[] data, int keyOffset, int keyLength) {
                 checkKnown(bucket);
-                checkedDeletes++;
             }
         });
     }
@@ -137,6 +206,10 @@ final class RocksEngine implements StorageEngine {
 
     @Override
     public void flush() {
+        if (readOnly) {
+            gate.check();
+            return;
+        }
         gate.enter();
         try (FlushOptions wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             long covered = unflushedBytes.get();
@@ -152,14 +225,14 @@ final class RocksEngine implements StorageEngine {
 
     @Override
     public long durableMark() {
-        return mark(persisted);
+        return record(readOnly ? plain : persisted).getLong();
     }
 
-    private long mark(ReadOptions how) {
+    private ByteBuffer record(ReadOptions how) {
         gate.enter();
         try {
             byte[] stored = db.get(how, MARK_KEY);
-            return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+            return ByteBuffer.wrap(stored == null ? new byte[Long.BYTES] : stored);
         } catch (RocksDBException e) {
             throw failed(e);
         } finally {
@@ -272,6 +345,10 @@ final class RocksEngine implements StorageEngine {
         }
     }
 
+    RocksDB db() {
+        return db;
+    }
+
     NativeGate gate() {
         return gate;
     }
@@ -297,7 +374,8 @@ final class RocksEngine implements StorageEngine {
         gate.enter();
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(target.toString());
-        } catch (RocksDBException e) {
+            DurableFiles.makeDirectoryPrivate(target);
+        } catch (RocksDBException | IOException e) {
             throw new StorageException("cannot copy the store to " + target + ": " + e.getMessage(), e);
         } finally {
             gate.leave();
@@ -324,16 +402,56 @@ final class RocksEngine implements StorageEngine {
     }
 
     /**
-     * RocksDB's own estimate of live data cannot be used: most tables contain the mark and thus overlap all others. The
-     * space of deleted rows is known only after their compaction, so it is estimated from their number.
+     * Returns the share of the size that belongs to live rows. The length of the rows alone would hide unused space if
+     * the tables are compressed.
      */
     @Override
     public long sizeInUse() {
-        long live = sizeOnDisk();
-        long deleted = deletedRows.get();
-        long rows = property("rocksdb.estimate-num-keys") + deleted; // RocksDB subtracts deletions from its estimate
-        long gone = rows <= 0 ? 0 : (long) ((double) live * Math.min(deleted, rows) / rows);
-        return Math.max(0, live - gone);
+        if (liveBytes < 0) {
+            liveBytes = countLiveBytes();
+        }
+        while (true) {
+            long version = property(FILES_VERSION);
+            long memory = inMemory();
+            double share = (double) liveBytes / Math.max(1, rowBytesInTables() + memory);
+            long size = property("rocksdb.live-sst-files-size") + memory;
+            if (version == property(FILES_VERSION)) { // no flush or merge ended in between
+                return Math.min(sizeOnDisk(), (long) (size * Math.min(1, share)));
+            }
+        }
+    }
+
+    /** Reads all rows, and returns the length of their keys and values. */
+    private long countLiveBytes() {
+        gate.enter();
+        try (RocksIterator rows = iterator(plain, true)) {
+            byte[] unused = new byte[1];
+            long bytes = 0;
+            for (rows.seek(new byte[] {0, 0}); rows.isValid(); rows.next()) { // starts after the mark
+                bytes += rows.key(unused) - 1L + rows.value(unused);
+            }
+            rows.status();
+            return bytes;
+        } catch (RocksDBException e) {
+            throw failed(e);
+        } finally {
+            gate.leave();
+        }
+    }
+
+    /** Returns the length of all keys and values in the tables, including replaced and deleted ones. */
+    private long rowBytesInTables() {
+        gate.enter();
+        try {
+            Map<String, String> sums = db.getMapProperty("rocksdb.aggregated-table-properties");
+            return Long.parseLong(sums.get("raw_key_size"))
+                    + Long.parseLong(sums.get("raw_value_size"))
+                    - KEY_OVERHEAD_BYTES * Long.parseLong(sums.get("num_entries"));
+        } catch (RocksDBException e) {
+            throw failed(e);
+        } finally {
+            gate.leave();
+        }
     }
 
     @Override
@@ -343,14 +461,15 @@ final class RocksEngine implements StorageEngine {
 
     @Override
     public void compact() {
-        long deleted = deletedRows.get();
+        checkWritable();
         flush();
         gate.enter();
-        try (CompactRangeOptions options = new CompactRangeOptions()
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
-            db.compactRange(db.getDefaultColumnFamily(), null, null, options);
-            deletedRows.addAndGet(-deleted);
+        try {
+            db.compactRange(db.getDefaultColumnFamily(), null, null, defragmentation);
         } catch (RocksDBException e) {
+            if (defragmentation.canceled()) {
+                throw new IllegalStateException("the store is closed", e);
+            }
             throw new StorageException("cannot compact the store in " + directory + ": " + e.getMessage(), e);
         } finally {
             gate.leave();
@@ -362,6 +481,7 @@ final class RocksEngine implements StorageEngine {
         if (gate.isClosed()) {
             return;
         }
+        defragmentation.setCanceled(true);
         StorageException unflushed = null;
         if (failure == null) {
             try {
@@ -370,21 +490,27 @@ final class RocksEngine implements StorageEngine {
                 unflushed = e;
             }
         }
-        if (gate.close()) {
-            inUse.forEach(RocksEngine::closeNative);
-            db.close();
-            unlogged.close();
-            plain.close();
-            persisted.close();
-            options.close();
-        }
+        closeNative();
         if (unflushed != null) {
             throw unflushed;
         }
     }
 
+    private void closeNative() {
+        if (gate.close()) {
+            inUse.forEach(RocksEngine::closeUser);
+            db.close();
+            stalls.close();
+            defragmentation.close();
+            plain.close();
+            persisted.close();
+            options.close();
+            lock.close();
+        }
+    }
+
     /** Cursors and snapshots can be closed in any order. */
-    private static void closeNative(AutoCloseable user) {
+    private static void closeUser(AutoCloseable user) {
         if (user instanceof RocksCursor cursor) {
             cursor.closeNative();
         } else if (user instanceof RocksSnapshot snapshot) {

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
@@ -36,7 +39,20 @@ public final class RocksEngineProvider implements StorageEngineProvider {
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
         load();
-        return RocksEngine.open(directory, buckets);
+        return RocksEngine.open(directory, buckets, false, null, Metrics.NONE);
+    }
+
+    @Override
+    public StorageEngine open(
+            Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
+        load();
+        return RocksEngine.open(directory, buckets, false, clock, metrics);
+    }
+
+    @Override
+    public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
+        load();
+        return RocksEngine.open(directory, buckets, true, null, Metrics.NONE);
     }
 
     private static void load() {

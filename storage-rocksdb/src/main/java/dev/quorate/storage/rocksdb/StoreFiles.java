@@ -2,8 +2,10 @@
 package dev.quorate.storage.rocksdb;
 
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
 final class StoreFiles {
     private StoreFiles() {}
 
-    static void check(Path directory) {
+    static void check(Path directory, boolean readOnly) {
         try (Stream<Path> files = Files.list(directory)) {
             List<String> names =
                     files.map(file -> file.getFileName().toString()).toList();
@@ -27,6 +29,10 @@ final class StoreFiles {
                     throw new StorageException(
                             "cannot open the store in " + directory + ": it has tables, but no file CURRENT", null);
                 }
+                if (readOnly) {
+                    throw new StorageException("cannot open the store in " + directory + ": it does not exist", null);
+                }
+                protect(directory);
                 return;
             }
             if (!manifest) {
@@ -36,6 +42,15 @@ final class StoreFiles {
             checkManifest(directory);
         } catch (IOException e) {
             throw new StorageException("cannot read the folder " + directory, e);
+        }
+    }
+
+    /** RocksDB creates files that all users can read, so the directory of a new store must be private. */
+    private static void protect(Path directory) throws IOException {
+        try {
+            DurableFiles.makeDirectoryPrivate(directory);
+        } catch (FileSystemException e) {
+            return; // it belongs to another user, such as the root of a volume, and that user sets the permissions
         }
     }
 
