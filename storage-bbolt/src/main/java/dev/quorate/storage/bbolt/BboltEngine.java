@@ -6,8 +6,8 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +34,7 @@ final class BboltEngine implements StorageEngine {
     private final Disk disk;
     private final Path file;
     private final BboltSettings settings;
+    private final boolean readOnly;
     private final List<Bytes> names;
     private final Object committing = new Object();
     private final Object writing = new Object();
@@ -48,7 +49,9 @@ final class BboltEngine implements StorageEngine {
     private volatile @Nullable RuntimeException failure;
     private volatile boolean closed;
 
-    private BboltEngine(Disk disk, Path file, Store store, BboltSettings settings, CommitPhases phases) {
+    private BboltEngine(
+            Disk disk, Path file, Store store, BboltSettings settings, CommitPhases phases, boolean readOnly) {
+        this.readOnly = readOnly;
         this.disk = disk;
         this.file = file;
         this.store = store;
@@ -75,11 +78,25 @@ final class BboltEngine implements StorageEngine {
         if (!disk.exists(file)) {
             Defragmentation.create(disk, file, names);
         }
-        Store store = Store.open(disk, file, names, settings.cacheBytes());
-        BboltEngine engine = new BboltEngine(disk, file, store, settings, phases);
+        Store store = Store.open(disk, file, names, settings.cacheBytes(), false);
+        BboltEngine engine = new BboltEngine(disk, file, store, settings, phases, false);
         engine.defragmentation.deleteLeftCopy();
         engine.committer.start();
         return engine;
+    }
+
+    /**
+     * Opens an existing store for reading only.
+     *
+     * @throws StorageException if it does not exist, is in use by a writer, cannot be read, or is damaged
+     */
+    static BboltEngine openReadOnly(Disk disk, Path directory, List<Bucket> buckets, BboltSettings settings) {
+        Path file = directory.resolve(FILE);
+        if (!disk.exists(file)) {
+            throw new StorageException("cannot open the store " + file + ": it does not exist", null);
+        }
+        Store store = Store.open(disk, file, names(buckets), settings.cacheBytes(), true);
+        return new BboltEngine(disk, file, store, settings, CommitPhases.unmeasured(), true);
     }
 
     private static List<Bytes> names(List<Bucket> buckets) {
@@ -94,6 +111,7 @@ final class BboltEngine implements StorageEngine {
 
     @Override
     public void write(WriteBatch batch, long mark) {
+        checkWritable();
         PendingChanges pending;
         synchronized (writing) {
             check();
@@ -144,6 +162,12 @@ final class BboltEngine implements StorageEngine {
         RuntimeException before = failure;
         if (before != null) {
             throw new StorageException("the store " + file + " is unusable after an earlier failure", before);
+        }
+    }
+
+    private void checkWritable() {
+        if (readOnly) {
+            throw new IllegalStateException("the store " + file + " is open for reading only");
         }
     }
 
@@ -319,6 +343,7 @@ final class BboltEngine implements StorageEngine {
     @Override
     public void compact() {
         checkOpen();
+        checkWritable();
         defragmentation.run();
     }
 
@@ -330,11 +355,12 @@ final class BboltEngine implements StorageEngine {
             version = pinned();
         }
         try {
-            Files.createDirectories(target);
+            DurableFiles.createPrivateDirectories(target);
             try (Store copy = Store.create(disk, target.resolve(FILE), names, 0)) {
                 copy.commit(Defragmentation.allRows(version), version.mark(), false);
                 copy.trim();
             }
+            DurableFiles.syncDirectory(target);
         } catch (IOException e) {
             throw new StorageException("cannot copy the store to " + target, e);
         } finally {
@@ -423,13 +449,14 @@ final class BboltEngine implements StorageEngine {
 
     @Override
     public void close() {
+        defragmentation.cancel();
         committer.end();
         synchronized (committing) {
             if (closed) {
                 return;
             }
             try {
-                if (failure == null) {
+                if (failure == null && !readOnly) {
                     commit();
                     store.trim();
                 }

@@ -43,6 +43,12 @@ public final class BboltEngineProvider implements StorageEngineProvider {
         return open(directory, buckets, commits, new CommitPhases(clock, metrics));
     }
 
+    @Override
+    public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
+        return BboltEngine.openReadOnly(
+                new LocalDisk(true), directory, buckets, BboltSettings.of(CommitSettings.DEFAULTS));
+    }
+
     private static StorageEngine open(
             Path directory, List<Bucket> buckets, CommitSettings commits, CommitPhases phases) {
         return BboltEngine.open(new LocalDisk(commits.sync()), directory, buckets, BboltSettings.of(commits), phases);

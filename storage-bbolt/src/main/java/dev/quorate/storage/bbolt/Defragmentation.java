@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the file of an engine by a copy without free pages, while reads and writes continue.
@@ -26,6 +27,7 @@ final class Defragmentation {
     private final BboltEngine engine;
     private final Disk disk;
     private final Path copy;
+    private volatile boolean canceled;
 
     Defragmentation(BboltEngine engine, Disk disk, Path file) {
         this.engine = engine;
@@ -78,6 +80,7 @@ final class Defragmentation {
     }
 
     synchronized void run() {
+        checkNotCanceled();
         Store target = engine.createStore(copy);
         boolean replaced = false;
         try {
@@ -101,11 +104,51 @@ final class Defragmentation {
     }
 
     /** Copies rows of a pinned version, and unpins it. */
-    private static void copy(Store target, Version version, Map<Bytes, Rows> rows) {
+    private void copy(Store target, Version version, Map<Bytes, Rows> rows) {
         try {
-            target.commit(rows, version.mark(), false);
+            Map<Bytes, Rows> cancelable = new HashMap<>();
+            rows.forEach((bucket, all) -> cancelable.put(bucket, new CancelableRows(all)));
+            target.commit(cancelable, version.mark(), false);
         } finally {
             version.pins().remove(0);
+        }
+    }
+
+    /** Ends a running defragmentation, waits until its copy is deleted, and refuses later ones. */
+    void cancel() {
+        canceled = true;
+        synchronized (this) {
+            return; // the monitor is free after the run has ended
+        }
+    }
+
+    private void checkNotCanceled() {
+        if (canceled) {
+            throw new IllegalStateException("the store is closed");
+        }
+    }
+
+    private final class CancelableRows implements Rows {
+        private final Rows rows;
+
+        CancelableRows(Rows rows) {
+            this.rows = rows;
+        }
+
+        @Override
+        public boolean next() {
+            checkNotCanceled();
+            return rows.next();
+        }
+
+        @Override
+        public Bytes key() {
+            return rows.key();
+        }
+
+        @Override
+        public @Nullable Bytes value() {
+            return rows.value();
         }
     }
 

@@ -16,7 +16,21 @@ interface Disk {
      */
     BlockFile open(Path path) throws IOException;
 
-    /** Renames a file. The new name is durable when this method returns. */
+    /**
+     * Opens an existing file for reading, and locks it against writers. Creates no file.
+     *
+     * @throws FileInUseException if a writer has locked it
+     */
+    default BlockFile openReadOnly(Path path) throws IOException {
+        return open(path);
+    }
+
+    /** Called for a file that etcd wrote last. Throws if the locks of this disk do not exclude a running etcd. */
+    default void checkExcludesEtcd() throws IOException {}
+
+    /**
+     * Renames a file. Both files may be open, and keep their content. The new name is durable when this method returns.
+     */
     void replace(Path source, Path target) throws IOException;
 
     /** Deletes a file if it exists. */

@@ -6,13 +6,13 @@ import java.util.Arrays;
 
 /**
  * A leaf or branch with verified header and elements: keys and values are stored without gaps, and the page is not
- * longer than necessary. Keys and values on overflow pages are read on demand, so an incorrect size does not allocate
- * memory. Confined to one thread.
+ * longer than necessary. Overflow pages are read after these checks, so an incorrect size does not allocate memory.
+ * Immutable.
  */
 final class Page {
     private final PageSource file;
     private final long id;
-    private final byte[] head; // start of the page, with at least all elements
+    private final byte[] head; // the page with its overflow pages, except while it is being read
     private final int start; // offset of the page in the array; 0 unless the page is part of a bucket's value
     private final boolean leaf;
     private final int count;
@@ -29,14 +29,14 @@ final class Page {
     }
 
     /**
-     * Reads a page.
+     * Reads a page up to the end of its elements.
      *
      * @param file the file
      * @param id page number; must exist
      * @param pages number of pages in the file
      * @throws RuntimeException if the page is damaged, or neither leaf nor branch; created by the file
      */
-    static Page read(PageSource file, long id, long pages) {
+    private static Page readHead(PageSource file, long id, long pages) {
         int pageBytes = file.pageBytes();
         byte[] head = file.read(id * pageBytes, pageBytes);
         Page first = checkHeader(new Page(file, id, head, 0));
@@ -67,7 +67,7 @@ final class Page {
      * @throws RuntimeException if the page is damaged, or neither leaf nor branch; created by the file
      */
     static Page readWhole(PageSource file, long id, long pages) {
-        Page page = read(file, id, pages);
+        Page page = readHead(file, id, pages);
         int pageBytes = file.pageBytes();
         if (page.overflow > 0) {
             long bytes = (page.overflow + 1) * pageBytes;
@@ -204,7 +204,7 @@ final class Page {
     }
 
     /**
-     * Searches for a key. The page must be complete in memory ({@link #readWhole}, {@link #inline}).
+     * Searches for a key.
      *
      * @return index of the element; if there is none, {@code -1 - index} of the first element with a greater key
      */
@@ -233,7 +233,7 @@ final class Page {
     }
 
     /**
-     * Copies a value into an array as far as it fits. The page must be complete in memory.
+     * Copies a value into an array as far as it fits.
      *
      * @return length of the value
      */
@@ -255,13 +255,7 @@ final class Page {
     }
 
     private Bytes bytes(long position, long length) {
-        if (start + position + length <= head.length) {
-            return Bytes.wrap(head, (int) (start + position), (int) length);
-        }
-        if (length > Integer.MAX_VALUE - 8) {
-            throw damaged("a value of " + length + " bytes is larger than the format allows");
-        }
-        return Bytes.wrap(file.read(id * file.pageBytes() + position, (int) length));
+        return Bytes.wrap(head, (int) (start + position), (int) length);
     }
 
     RuntimeException damaged(String what) {

@@ -45,7 +45,7 @@ final class Store implements PageSource, AutoCloseable {
     private volatile long freeBytes;
     private volatile boolean closed;
 
-    private Store(Path path, BlockFile file, List<Bytes> names, long cacheBytes) throws IOException {
+    private Store(Disk disk, Path path, BlockFile file, List<Bytes> names, long cacheBytes) throws IOException {
         this.path = path;
         this.names = names;
         this.file = file;
@@ -53,6 +53,9 @@ final class Store implements PageSource, AutoCloseable {
         this.fileBytes = file.length();
         Meta meta = Meta.newest(new Opening(), fileBytes);
         this.pageBytes = meta.pageBytes();
+        if (!PageChecksum.matches(metaPage(meta))) {
+            disk.checkExcludesEtcd();
+        }
         this.free = new FreePages(UsedPages.of(this, meta).missing());
         countFree();
         Version first = Version.load(this, meta, 0);
@@ -89,11 +92,11 @@ final class Store implements PageSource, AutoCloseable {
      * @param cacheBytes maximum size of the pages in memory
      * @throws StorageException if it is in use, cannot be read, or is damaged. It is not changed
      */
-    static Store open(Disk disk, Path path, List<Bytes> names, long cacheBytes) {
+    static Store open(Disk disk, Path path, List<Bytes> names, long cacheBytes, boolean readOnly) {
         BlockFile file = null;
         try {
-            file = disk.open(path);
-            return new Store(path, file, names, cacheBytes);
+            file = readOnly ? disk.openReadOnly(path) : disk.open(path);
+            return new Store(disk, path, file, names, cacheBytes);
         } catch (IOException e) {
             throw closed(file, new StorageException("cannot open the store " + path + ": " + e.getMessage(), e));
         } catch (RuntimeException e) {
@@ -127,7 +130,7 @@ final class Store implements PageSource, AutoCloseable {
         } catch (IOException e) {
             throw new StorageException("cannot create the store " + path + ": " + e.getMessage(), e);
         }
-        return open(disk, path, names, cacheBytes);
+        return open(disk, path, names, cacheBytes, false);
     }
 
     private static void writeMeta(byte[] into, int at, Meta meta, long mark) {
@@ -137,9 +140,12 @@ final class Store implements PageSource, AutoCloseable {
         PageChecksum.write(into, at, meta.pageBytes());
     }
 
+    private byte[] metaPage(Meta meta) {
+        return read(meta.transaction() % 2 * pageBytes, pageBytes);
+    }
+
     private long storedMark(Version version) {
-        Meta meta = version.meta();
-        byte[] page = read(meta.transaction() % 2 * pageBytes, pageBytes);
+        byte[] page = metaPage(version.meta());
         if (PageChecksum.matches(page)) {
             return Layout.readLong(page, MARK_AT);
         }

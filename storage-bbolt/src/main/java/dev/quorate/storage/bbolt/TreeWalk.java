@@ -7,8 +7,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the rows of a tree in key order. Checks that keys increase, and that the keys below a branch element
- * are between its key and that of the next element. Confined to one thread.
+ * Iterates over the rows of a tree in key order. Checks the checksums of the pages that have one, that keys increase,
+ * and that the keys below a branch element are between its key and that of the next element. Confined to one thread.
  */
 final class TreeWalk {
     /** Real trees have only a few levels; this limit detects cycles. */
@@ -64,7 +64,7 @@ final class TreeWalk {
     }
 
     private void enter(long id) {
-        Page page = Page.read(file, id, pages);
+        Page page = Page.readWhole(file, id, pages);
         if (marks != null) {
             marks.add(id, page.overflow());
         }

@@ -23,6 +23,7 @@ class DamageTest {
     Path folder;
 
     private byte[] bytes = new byte[0];
+    private byte[] withChecksums = new byte[0];
 
     /** Page 2 is the free list, pages 3 to 6 are leaves of bucket key, page 7 is their branch, page 8 is the root. */
     @BeforeEach
@@ -34,6 +35,37 @@ class DamageTest {
         bytes = contents.file();
         assertThat(bytes).hasSize(9 * PAGE);
         assertThat(Layout.readShort(bytes, 7 * PAGE + 8)).isEqualTo(Layout.BRANCH);
+        withChecksums = bytes.clone();
+        for (int page = 3; page < 9; page++) {
+            Layout.writeLong(bytes, (page + 1) * PAGE - PageChecksum.BYTES, 0); // as etcd writes a page
+        }
+    }
+
+    @Test
+    void refusesAChangedValueIfThePageHasAChecksum() throws IOException {
+        bytes = withChecksums;
+        bytes[4 * PAGE + 1000] ^= 1;
+
+        refuses("page 4 at offset 16384: does not match its checksum");
+    }
+
+    @Test
+    void refusesAChangedValueOnAnOverflowPage() throws IOException {
+        bytes = Contents.empty()
+                .with("key", Bytes.utf8("row"), Bytes.wrap(new byte[10_000]))
+                .file();
+        bytes[4 * PAGE + 1000] ^= 1;
+
+        refuses("page 3 at offset 12288: does not match its checksum");
+    }
+
+    @Test
+    void readsAFileInWhichEtcdHasRewrittenSomePages() throws IOException {
+        System.arraycopy(bytes, 4 * PAGE, withChecksums, 4 * PAGE, PAGE);
+        withChecksums[4 * PAGE + 1000] ^= 1;
+        Path file = Files.write(folder.resolve("snapshot"), withChecksums);
+
+        assertThat(Contents.read(file).rows.get("key")).hasSize(4);
     }
 
     private void refuses(String message) throws IOException {
