@@ -3,42 +3,103 @@ package dev.quorate.ctl.migrate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.ctl.client.KvCalls;
-import dev.quorate.ctl.client.LeaseCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.TtlMode;
 import dev.quorate.migrate.live.LiveCopy;
+import dev.quorate.migrate.live.LiveReport;
+import dev.quorate.migrate.live.LiveTarget.Job;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** {@code migrate --from}: copies a running server with the v2 API to the cluster at {@code --endpoints}. */
 @API(status = API.Status.INTERNAL)
 public final class LiveMigration {
     private static final Bytes ALL = Bytes.utf8("/");
+    private static final List<String> OFFLINE_FLAGS =
+            List.of("data-dir", "wal-dir", "to", "storage", "transformer", "with-auth", "with-hidden");
 
     private LiveMigration() {}
 
     /**
-     * Copies until the process receives a signal.
+     * Copies until the process receives a signal, or performs a dry run.
      *
      * @param arguments flags of the command; {@code from} has the endpoints, {@code prefix} selects keys
      * @param console streams
      * @param ttl treatment of keys with a TTL
+     * @throws IOException if the report cannot be written
      */
-    public static void run(Arguments arguments, Console console, TtlMode ttl) {
+    public static void run(Arguments arguments, Console console, TtlMode ttl) throws IOException {
+        refuseOfflineFlags(arguments);
         List<URI> endpoints = arguments.texts("from").stream().map(URI::create).toList();
-        Session session = Session.of(arguments, console);
         Bytes prefix = arguments.bytes("prefix").isEmpty() ? ALL : arguments.bytes("prefix");
-        KvTarget target = new KvTarget(new KvCalls(session.client()), new LeaseCalls(session.client()), prefix);
+        KvTarget target = new KvTarget(calls(Session.of(arguments, console)), prefix);
         LiveCopy copy = new LiveCopy(endpoints, target, prefix, ttl);
-        console.user().onEnd(copy::stop);
-        boolean[] following = new boolean[1];
+        target.load();
+        Job saved = target.job();
+        if (saved != null && saved.ttl() != ttl) {
+            console.err()
+                    .println("warning: the keys were copied with --ttl="
+                            + saved.ttl().name().toLowerCase(Locale.ROOT))
+                    .flush();
+        }
+        String file = arguments.text("report");
+        if (!file.isEmpty()) { // fails before the copy writes
+            Files.write(Path.of(file), new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+        boolean dry = arguments.bool("dry-run");
+        LiveReport report = perform(copy, dry, console);
+        summarize(report, dry, console);
+        if (!file.isEmpty()) {
+            write(report, Path.of(file));
+        }
+        if (!dry) {
+            console.out().println("the copy is complete up to index " + report.index());
+        }
+    }
+
+    private static void refuseOfflineFlags(Arguments arguments) {
+        for (String name : OFFLINE_FLAGS) {
+            Flag flag = arguments.flag(name);
+            if (flag != null
+                    && (flag.kind() == Flag.Kind.BOOL
+                            ? arguments.bool(name)
+                            : !arguments.text(name).equals(flag.value()))) {
+                throw ExitException.badArguments("--" + name
+                        + " has no effect with --from: omit it, or migrate the data directory of a stopped member");
+            }
+        }
+    }
+
+    /** Calls have a time limit only on request, since the default is too short for a large transaction. */
+    private static Supplier<KvCalls> calls(Session session) {
+        if (session.hasCommandTimeout()) {
+            return session.timedCalls();
+        }
+        KvCalls calls = new KvCalls(session.client());
+        return () -> calls;
+    }
+
+    private static LiveReport perform(LiveCopy copy, boolean dry, Console console) {
         try {
-            long index = copy.run(position -> {
+            if (dry) {
+                return copy.dryRun();
+            }
+            console.user().onEnd(copy::stop);
+            boolean[] following = new boolean[1];
+            copy.run(position -> {
                 if (!following[0]) {
                     following[0] = true;
                     console.out()
@@ -47,13 +108,55 @@ public final class LiveMigration {
                             .flush();
                 }
             });
-            console.out().println("the copy is complete up to index " + index);
+            return copy.report();
         } catch (IOException e) {
             throw new ExitException(
-                    ExitException.FAILED, e.getMessage() + "; run the command again to continue the copy");
+                    ExitException.FAILED, e.getMessage() + (dry ? "" : "; run the command again to continue the copy"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
+        } catch (IllegalStateException e) {
+            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Prints the counts on standard error, like the migration of a data directory. */
+    private static void summarize(LiveReport report, boolean dry, Console console) {
+        console.err()
+                .println(
+                        dry
+                                ? "the source has " + report.keys() + " keys at index " + report.index()
+                                        + "; would store " + report.stored() + " and delete " + report.deleted()
+                                : "compared " + report.keys() + " keys and their values: source and target are equal;"
+                                        + " stored " + report.stored() + ", deleted " + report.deleted());
+        List<String> omitted = new ArrayList<>();
+        for (Reason reason : Reason.values()) {
+            long count = report.omitted().stream()
+                    .filter(each -> each.reason() == reason)
+                    .count();
+            if (count > 0) {
+                omitted.add(reason.text() + " " + count);
+            }
+        }
+        if (!omitted.isEmpty()) {
+            console.err().println("not migrated: " + String.join(", ", omitted) + " (--report lists them)");
+        }
+        console.err()
+                .println("a live copy omits hidden keys (_name), which the v2 API does not list, and users, roles"
+                        + " and keys of the v3 API");
+        if (!report.replaced().isEmpty()) {
+            console.err()
+                    .println("warning: " + report.replaced().size() + " keys contain U+FFFD, which the v2 API sends in"
+                            + " place of bytes that are not UTF-8 (--report lists them)");
+        }
+        console.err().flush();
+    }
+
+    private static void write(LiveReport report, Path file) throws IOException {
+        List<String> lines = new ArrayList<>();
+        lines.add(Reason.HIDDEN.text() + "\t(unknown: the v2 API does not list hidden keys)");
+        report.omitted().forEach(each -> lines.add(each.reason().text() + "\t" + each.name()));
+        report.replaced().forEach(key -> lines.add("replaced bytes\t" + key));
+        Files.write(file, lines);
     }
 }

@@ -2,19 +2,19 @@
 package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.KeyRange;
 import dev.quorate.migrate.TtlMode;
+import dev.quorate.migrate.live.LiveTarget.Job;
 import dev.quorate.migrate.live.LiveTarget.Put;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +22,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies the keys of a running server with the v2 API and follows its changes.
  *
- * <pre>
- * follower thread   waits for events and queues them, from before the first listing on
- * calling thread    lists all files, stores them, then applies the queued events that are newer than the listing
- * </pre>
+ * <ol>
+ *   <li>Compares a listing of the source with the target, and refuses what it cannot copy. A dry run ends here.
+ *   <li>Starts a thread that queues events, lists the source again and stores the differences.
+ *   <li>Applies the events. The server keeps 1000 of them; if the copy falls behind, it lists the source again.
+ *   <li>After {@link #stop}, stores the differences a last time, reads the target and compares it with that listing.
+ * </ol>
  *
- * <p>The server keeps 1000 events. If the copy falls behind, it lists all files again and stores the differences. The
- * target holds the position of the copy, so that another process can continue it. After {@link #stop}, the copy lists
- * the files a last time; it then contains all earlier writes.
+ * <p>The target holds the job and the position of the copy, so that another process can continue it. Listings omit
+ * hidden nodes, so these are neither copied nor counted.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class LiveCopy {
@@ -37,18 +38,25 @@ public final class LiveCopy {
     public static final int BATCH = 100;
 
     private static final int QUEUED_MAX = 10_000;
-    private static final int BATCH_BYTES = 1 << 20; // a server accepts requests of 1.5 MiB
     private static final long POLL_MILLIS = 200;
     private static final long RETRY_MILLIS = 1_000;
     private static final int RETRIES_MAX = 60;
+    private static final LiveEvent WAKE_UP = new LiveEvent("stop", new LiveNode(Bytes.EMPTY, null, 0, 0));
 
     private final V2Source source;
     private final LiveTarget target;
+    private final CopiedKeys copied;
     private final Bytes prefix;
     private final TtlMode ttl;
     private final BlockingQueue<LiveEvent> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile @Nullable IOException failure;
+    private @Nullable LiveReport report;
+
+    /** Directories with a TTL. The event of a file does not show the TTL of a directory above it. */
+    private NavigableSet<Bytes> expiring = new TreeSet<>();
+
+    /** The target contains all changes up to this index. */
     private long position;
 
     /**
@@ -59,10 +67,20 @@ public final class LiveCopy {
      * @param prefix prefix of the keys to copy, with the leading slash; empty for all keys
      * @param ttl treatment of nodes with a TTL. While the copy runs, keys expire with their nodes; leases are granted
      *     when it is stopped
+     * @throws IllegalArgumentException if an endpoint is not an HTTP URL, or no key of a listing can have the prefix
      */
     public LiveCopy(List<URI> endpoints, LiveTarget target, Bytes prefix, TtlMode ttl) {
+        String text = prefix.toUtf8();
+        if (!text.isEmpty() && !text.startsWith("/")) {
+            throw new IllegalArgumentException("the prefix " + text + " matches no key: v2 keys begin with a slash");
+        }
+        if (text.contains("/_")) {
+            throw new IllegalArgumentException("the prefix " + text
+                    + " matches only hidden keys, which a live copy does not carry: read them with a v2 client");
+        }
         this.source = new V2Source(endpoints);
         this.target = target;
+        this.copied = new CopiedKeys(target);
         this.prefix = prefix;
         this.ttl = ttl;
     }
@@ -70,27 +88,33 @@ public final class LiveCopy {
     /** Ends the copy after a last comparison. Thread-safe. */
     public void stop() {
         stop.countDown();
+        var unused = queue.offer(WAKE_UP); // if the queue is full, the copy is not waiting
+    }
+
+    /**
+     * Performs the checks of {@link #run}, and counts the changes that it would make. Changes nothing.
+     *
+     * @throws IllegalArgumentException if {@link #run} would refuse the copy
+     * @throws IOException if no endpoint answers
+     */
+    public LiveReport dryRun() throws IOException {
+        Comparison planned = check();
+        return planned.report(planned.changed(), planned.surplus().size());
     }
 
     /**
      * Copies until {@link #stop}.
      *
-     * @param progress receives the index of the copy after each transaction
+     * @param progress receives the index of the copy after the first listing and after each event
      * @return the index of the source that the copy has reached
+     * @throws IllegalArgumentException if the target has other keys, belongs to another job or does not accept a key;
+     *     nothing was written then
+     * @throws IllegalStateException if the source was replaced or the target was changed during the copy
      * @throws IOException if no endpoint answers
      * @throws InterruptedException if the thread is interrupted
      */
     public long run(LongConsumer progress) throws IOException, InterruptedException {
-        position = target.position();
-        if (position < 0) {
-            target.forEachKey(key -> {
-                throw new IllegalArgumentException("the new cluster has the key " + key.toUtf8()
-                        + " already: a live copy needs an empty target, or one that it has begun");
-            });
-            position = 0;
-            target.put(List.of(), position);
-        }
-        long first = source.index() + 1;
+        long first = check().index() + 1;
         Thread follower = new Thread(() -> follow(first), "migrate-follower");
         follower.setDaemon(true);
         follower.start();
@@ -99,7 +123,7 @@ public final class LiveCopy {
             progress.accept(position);
             while (stop.getCount() > 0) {
                 LiveEvent event = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
-                if (event != null) {
+                if (event != null && !event.equals(WAKE_UP)) {
                     apply(event);
                     progress.accept(position);
                 }
@@ -108,11 +132,94 @@ public final class LiveCopy {
                     throw broken;
                 }
             }
-            synchronize(ttl == TtlMode.LEASE);
+            Comparison last = synchronize(ttl == TtlMode.LEASE);
+            last.verify(target);
+            report = last.report(copied.stored(), copied.deleted());
             return position;
         } finally {
             follower.interrupt();
         }
+    }
+
+    /**
+     * Returns the result of {@link #run}.
+     *
+     * @throws IllegalStateException if that method has not returned
+     */
+    public LiveReport report() {
+        if (report == null) {
+            throw new IllegalStateException("the copy is not complete");
+        }
+        return report;
+    }
+
+    /** Compares source and target without writing, and sets the position at which the copy continues. */
+    private Comparison check() throws IOException {
+        position = target.position();
+        Job saved = target.job();
+        copied.load();
+        if (copied.keys().isEmpty()) {
+            position = 0;
+            saved = null;
+        } else if (position < 0) {
+            throw new IllegalArgumentException("the new cluster has the key "
+                    + copied.keys().first().toUtf8()
+                    + " already: a live copy needs an empty target, or one that it has begun");
+        }
+        LargestBatch largest = new LargestBatch();
+        Comparison planned =
+                source.list(index -> new Comparison(index, position, this::isCopied, prefix, copied, false, largest));
+        Job job = new Job(source.cluster(), prefix, ttl);
+        String conflict = conflict(saved, job, planned);
+        if (conflict != null) {
+            throw new IllegalArgumentException("the new cluster has a copy of another source: " + conflict
+                    + "; to replace that copy, delete its keys first");
+        }
+        planned.flush();
+        target.prepare(job, largest.puts);
+        if (!job.equals(saved) && copied.hasValues()) {
+            position = 0; // the old position says nothing about the keys of this job
+        }
+        return planned;
+    }
+
+    /** Keeps the largest of the transactions, instead of storing them. */
+    private static final class LargestBatch implements Consumer<List<Put>> {
+        private List<Put> puts = List.of();
+
+        @Override
+        public void accept(List<Put> batch) {
+            if (size(batch) > size(puts)) {
+                puts = batch;
+            }
+        }
+
+        private static long size(List<Put> batch) {
+            return batch.stream().mapToLong(Comparison::size).sum();
+        }
+    }
+
+    /**
+     * Returns why the keys in the target are not from this source; null if they are. The id alone does not decide it:
+     * etcd derives it from the peer URLs and the token, so clusters with default settings have the same id.
+     */
+    private @Nullable String conflict(@Nullable Job saved, Job job, Comparison planned) {
+        if (saved != null
+                && !(saved.cluster().equals(job.cluster()) && saved.prefix().equals(prefix))) {
+            return "it is of the cluster " + saved.cluster() + " with the prefix "
+                    + saved.prefix().toUtf8() + ", not of " + job.cluster() + " with " + prefix.toUtf8();
+        }
+        if (planned.index() < position) {
+            return "it has reached the index " + position + ", and this source only " + planned.index();
+        }
+        Bytes old = planned.oldDifference(saved != null && saved.ttl() == TtlMode.KEEP);
+        if (old != null) {
+            return "it differs in the key " + old.toUtf8() + ", which has not changed in this source since then";
+        }
+        if (saved == null && copied.hasValues() && !copied.keys().isEmpty() && !planned.hasOldMatch()) {
+            return "its position does not name a source, and it has no unchanged key of this one";
+        }
+        return null;
     }
 
     /** Queues all events. Retries for a minute if no endpoint answers, for example while a member restarts. */
@@ -142,85 +249,65 @@ public final class LiveCopy {
     }
 
     /** Makes the target equal to a listing of the source. */
-    private void synchronize(boolean withLeases) throws IOException {
-        Set<Bytes> listed = new HashSet<>();
-        Batch puts = new Batch(position);
-        long index = source.list(file -> {
-            Bytes value = file.value();
-            if (value != null && isCopied(file)) {
-                listed.add(file.key());
-                boolean leased = withLeases && file.ttlSeconds() > 0;
-                if (file.modifiedIndex() > position || leased) {
-                    puts.add(new Put(file.key(), value, leased ? file.ttlSeconds() : 0));
-                }
+    private Comparison synchronize(boolean withLeases) throws IOException {
+        Comparison comparison = source.list(index -> {
+            if (index < position) {
+                throw new IllegalStateException("the index of the source has gone back from " + position + " to "
+                        + index + ": its data was replaced; the new cluster keeps its keys");
             }
+            return new Comparison(
+                    index, position, this::isCopied, prefix, copied, withLeases, puts -> copied.put(puts, position));
         });
-        puts.write();
-        List<Bytes> deleted = new ArrayList<>();
-        target.forEachKey(key -> {
-            if (!listed.contains(key)) {
-                deleted.add(key);
-            }
-        });
-        for (Bytes key : deleted) {
-            target.delete(List.of(KeyRange.single(key)), position);
-        }
-        position = Math.max(index, position);
-        target.put(List.of(), position);
-    }
-
-    /** Keys of a listing, which are stored in transactions of bounded size. */
-    private final class Batch {
-        private final long before;
-        private final List<Put> puts = new ArrayList<>();
-        private long bytes;
-
-        Batch(long before) {
-            this.before = before;
-        }
-
-        void add(Put put) {
-            int size = put.key().length() + put.value().length();
-            if (puts.size() == BATCH || (bytes + size > BATCH_BYTES && !puts.isEmpty())) {
-                write();
-            }
-            puts.add(put);
-            bytes += size;
-        }
-
-        void write() {
-            target.put(List.copyOf(puts), before);
-            puts.clear();
-            bytes = 0;
-        }
+        comparison.flush();
+        copied.delete(comparison.surplus(), position, position);
+        position = comparison.index();
+        copied.put(List.of(), position);
+        expiring = comparison.expiringDirectories();
+        return comparison;
     }
 
     private void apply(LiveEvent event) throws IOException {
         LiveNode node = event.node();
+        Bytes key = node.key();
         Bytes value = node.value();
-        if (event.isGap()) {
+        if (node.modifiedIndex() <= position || node.isHidden()) {
+            return;
+        }
+        boolean expires = node.ttlSeconds() > 0;
+        boolean changesSelection =
+                ttl == TtlMode.DROP && event.isUpdate() && value == null && expires != expiring.contains(key);
+        if (event.isGap() || (changesSelection && !isBelowExpiring(key))) {
             synchronize(false);
-        } else if (node.modifiedIndex() > position) {
-            position = node.modifiedIndex();
-            if (!event.isDeletion() && value != null && isCopied(node)) {
-                target.put(List.of(new Put(node.key(), value, 0)), position);
-            } else if (!node.isHidden()) {
-                delete(node.key());
+            return;
+        }
+        long before = position;
+        position = node.modifiedIndex();
+        if (event.isDeletion()) {
+            expiring.remove(key);
+            CopiedKeys.below(expiring, key).clear();
+            copied.delete(copied.tree(key), before, position);
+        } else if (value != null && isCopied(node) && !(ttl == TtlMode.DROP && isBelowExpiring(key))) {
+            copied.put(List.of(new Put(key, value, 0)), position);
+        } else {
+            if (value == null && expires) {
+                expiring.add(key);
+            }
+            if (copied.keys().contains(key)) { // a file that has got a TTL, or that a directory has replaced
+                copied.delete(List.of(key), before, position);
             }
         }
     }
 
-    /** Deletes a file, or a directory with its content. */
-    private void delete(Bytes key) {
-        Bytes below = key.concat(Bytes.utf8("/"));
-        if (key.startsWith(prefix)) {
-            target.delete(List.of(KeyRange.single(key), KeyRange.prefix(below)), position);
-        } else if (prefix.startsWith(below)) {
-            target.delete(List.of(KeyRange.prefix(prefix)), position);
+    private boolean isBelowExpiring(Bytes key) {
+        for (int i = 1; i < key.length(); i++) {
+            if (key.at(i) == '/' && expiring.contains(key.slice(0, i))) {
+                return true;
+            }
         }
+        return false;
     }
 
-    private boolean isCopied(LiveNode file) {
-        return !file.isHidden() && file.key().startsWith(prefix) && (ttl != TtlMode.DROP || file.ttlSeconds() == 0);
+    private boolean isCopied(LiveNode node) {
+        return node.key().startsWith(prefix) && (ttl != TtlMode.DROP || node.ttlSeconds() == 0);
     }
 }

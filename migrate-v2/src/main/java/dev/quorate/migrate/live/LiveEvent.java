@@ -12,9 +12,14 @@ import java.util.Set;
 record LiveEvent(String action, LiveNode node) {
     private static final Set<String> DELETIONS = Set.of("delete", "compareAndDelete", "expire");
 
-    /** Returns whether there is no file with this path after the change. */
+    /** Returns whether the node and all nodes below it are gone. */
     boolean isDeletion() {
-        return DELETIONS.contains(action) || node.value() == null;
+        return DELETIONS.contains(action);
+    }
+
+    /** Returns whether the node existed before and has kept its kind and its children. */
+    boolean isUpdate() {
+        return action.equals("update");
     }
 
     /** Returns whether the server no longer has the events before this one. */

@@ -3,11 +3,18 @@ package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.migrate.TtlMode;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
-/** Port for the store that receives a live copy. Called by one thread; all methods block. */
+/**
+ * Port for the store that receives a live copy. Called by one thread; all methods block.
+ *
+ * <p>Once there is a position, the copy regards each key that the target lists as its own. A target that has other
+ * writers must throw an exception instead of listing, overwriting or deleting one of their keys.
+ */
 @API(status = API.Status.EXPERIMENTAL)
 public interface LiveTarget {
     /**
@@ -18,6 +25,51 @@ public interface LiveTarget {
      * @param ttlSeconds TTL of the key; 0 for none
      */
     record Put(Bytes key, Bytes value, long ttlSeconds) {}
+
+    /**
+     * Key in the target.
+     *
+     * @param value null if the target cannot read values
+     * @param expires whether the key was stored with a TTL
+     */
+    record Entry(Bytes key, @Nullable Bytes value, boolean expires) {}
+
+    /**
+     * Source and settings to which a position belongs.
+     *
+     * @param cluster id of the source cluster, in hexadecimal
+     * @param prefix prefix of the copied keys
+     * @param ttl treatment of nodes with a TTL
+     */
+    record Job(String cluster, Bytes prefix, TtlMode ttl) {}
+
+    /**
+     * Returns the job that was stored with the position.
+     *
+     * @return null if there is none, which is the default
+     */
+    default @Nullable Job job() {
+        return null;
+    }
+
+    /**
+     * Sets the job to store with each later position, and checks that the target would accept a transaction. Changes
+     * nothing. By default, does nothing.
+     *
+     * @param largest the largest transaction that the copy needs for the present keys; may be empty
+     * @throws IllegalArgumentException if the target would refuse the transaction
+     */
+    default void prepare(Job job, List<Put> largest) {}
+
+    /**
+     * Reads the keys of the copy with their values. By default, reads only the keys, so that the copy cannot compare
+     * values.
+     *
+     * @param entries receives each key that begins with the prefix of the copy
+     */
+    default void forEachEntry(Consumer<Entry> entries) {
+        forEachKey(key -> entries.accept(new Entry(key, null, false)));
+    }
 
     /**
      * Returns the position that was stored last.

@@ -162,7 +162,8 @@ public final class V2Client {
                 connected = true;
                 return exchange(connection, request, reader);
             } catch (IOException e) {
-                String message = (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": " + e;
+                String message = (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": "
+                        + (e.getClass() == IOException.class ? e.getMessage() : e);
                 failure = connected ? new IOException(message, e) : new NotConnectedException(message, e);
                 current = (number + 1) % endpoints.size();
                 if (connected && !reads) {

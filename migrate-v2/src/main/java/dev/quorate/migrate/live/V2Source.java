@@ -3,26 +3,26 @@ package dev.quorate.migrate.live;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.quorate.api.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client of the v2 API. Uses the next endpoint after a failure. Thread-safe.
+ * Listings and events of one cluster with the v2 API. Thread-safe.
  *
  * <p>Each event needs a request of its own: a stream that begins in the past has only its first event. Source: etcd
  * v3.4.45, {@code etcdserver/api/v2store/watcher_hub.go}.
@@ -34,133 +34,112 @@ final class V2Source {
                     .maxNestingDepth(Integer.MAX_VALUE)
                     .build())
             .build();
-    private static final int CONNECT_MILLIS = 5_000;
-    private static final int READ_MILLIS = 60_000;
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+    private static final String NO_V2_API = "the server does not speak the v2 API (it needs --enable-v2)";
     private static final int EVENT_INDEX_CLEARED = 401;
     private static final int KEY_NOT_FOUND = 100;
 
-    private final List<URI> endpoints;
-    private volatile int current;
+    private final V2Client client;
+    private volatile @Nullable String cluster;
 
     V2Source(List<URI> endpoints) {
-        this.endpoints = List.copyOf(endpoints);
+        this.client = new V2Client(endpoints, null, null);
     }
 
-    /** Response with an error of the v2 API. */
-    private static final class V2Exception extends IOException {
-        private static final long serialVersionUID = 1L;
+    /** Receives the nodes of a listing. */
+    interface Listing {
+        void file(LiveNode file);
 
-        private final int code;
-        private final long index;
+        /** Called after the content of the directory. */
+        void directory(LiveNode directory, boolean empty);
+    }
 
-        V2Exception(int code, String message, long index) {
-            super(message);
-            this.code = code;
-            this.index = index;
+    /** Returns the id of the cluster that has answered first. Answers of other clusters are failures. */
+    String cluster() {
+        String id = cluster;
+        return id == null ? "" : id;
+    }
+
+    private void checkCluster(Map<String, String> headers) throws IOException {
+        String id = headers.getOrDefault("X-Etcd-Cluster-Id", "");
+        if (cluster == null) {
+            cluster = id;
+        } else if (!id.equals(cluster)) {
+            throw new IOException("the server belongs to the cluster " + id + ", not to " + cluster);
         }
     }
 
-    /** No event has arrived for a while. */
-    private static final class IdleException extends IOException {
-        private static final long serialVersionUID = 1L;
+    private static V2Client.Request request() {
+        return new V2Client.Request("GET", Bytes.EMPTY)
+                .query("recursive", "true")
+                .limit(SILENCE_MAX);
     }
 
-    private interface Reader<T> {
-        T read(HttpURLConnection connection, JsonParser body) throws IOException;
-    }
-
-    /** Sends a request to each endpoint until one answers. */
-    private <T> T get(String query, Reader<T> reader) throws IOException {
-        IOException failure = new IOException("there is no endpoint");
-        for (int i = 0; i < endpoints.size(); i++) {
-            try {
-                return get(endpoints.get(current), query, reader);
-            } catch (V2Exception | IdleException e) {
-                throw e;
-            } catch (IOException e) {
-                failure = new IOException(
-                        "cannot read from " + endpoints.get(current).getAuthority() + ": " + e, e);
-                current = (current + 1) % endpoints.size();
-            }
-        }
-        throw failure;
-    }
-
-    private static <T> T get(URI endpoint, String query, Reader<T> reader) throws IOException {
-        URI address = endpoint.resolve("/v2/keys/?" + query);
-        HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(READ_MILLIS);
-        String user = endpoint.getUserInfo();
-        if (user != null) {
-            String encoded = Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
-            connection.setRequestProperty("Authorization", "Basic " + encoded);
-        }
-        boolean failed = connection.getResponseCode() >= 300;
-        try (InputStream in = failed ? connection.getErrorStream() : connection.getInputStream();
-                JsonParser body = JSON.createParser(in == null ? InputStream.nullInputStream() : in)) {
-            if (failed) {
-                throw error(connection.getResponseCode(), body);
-            }
-            T result = reader.read(connection, body);
-            while (body.nextToken() != null) {} // so that the connection can be used again
-            return result;
-        }
-    }
-
-    private static V2Exception error(int status, JsonParser body) throws IOException {
-        int code = status;
+    /**
+     * Reads an error of the v2 API.
+     *
+     * @return the index in the error, if it has the expected code
+     * @throws IOException if it is another error
+     */
+    private static long expect(int expected, int status, JsonParser body) throws IOException {
+        int code = 0;
         long index = 0;
         String message = "HTTP status " + status;
-        while (body.nextToken() != null) {
-            if (body.currentToken() == JsonToken.FIELD_NAME) {
-                switch (body.currentName()) {
-                    case "errorCode" -> code = body.nextIntValue(status);
-                    case "index" -> index = body.nextLongValue(0);
-                    case "message" -> message = String.valueOf(body.nextTextValue());
-                    default -> {}
+        try {
+            while (body.nextToken() != null) {
+                if (body.currentToken() == JsonToken.FIELD_NAME) {
+                    switch (body.currentName()) {
+                        case "errorCode" -> code = body.nextIntValue(0);
+                        case "index" -> index = body.nextLongValue(0);
+                        case "message" -> message = String.valueOf(body.nextTextValue());
+                        default -> {}
+                    }
                 }
             }
+        } catch (JsonParseException e) {
+            code = 0; // not an answer of the v2 API
         }
-        return new V2Exception(code, message, index);
-    }
-
-    private static long index(HttpURLConnection connection) throws IOException {
-        long index = connection.getHeaderFieldLong("X-Etcd-Index", -1);
-        if (index < 0) {
-            throw new IOException("the server does not speak the v2 API (etcd needs --enable-v2)");
+        if (code != expected) {
+            throw new IOException(code == 0 && status == 404 ? NO_V2_API : message);
         }
         return index;
     }
 
-    /** Returns the index of the last change. */
-    long index() throws IOException {
-        return get("quorum=true", (connection, body) -> index(connection));
-    }
-
     /**
-     * Reads all files that are not hidden.
+     * Reads all nodes that are not hidden, with a linearizable read.
      *
-     * @return index at which the files had this content
+     * @param listings creates the receiver, given the index of the listing; called again if an endpoint fails
+     * @return the receiver of the complete listing
      */
-    long list(Consumer<LiveNode> files) throws IOException {
-        try {
-            return get("recursive=true&quorum=true", (connection, body) -> {
+    <T extends Listing> T list(LongFunction<T> listings) throws IOException {
+        return client.send(request().query("quorum", "true"), (status, headers, in) -> {
+            try (JsonParser body = JSON.createParser(in)) {
+                if (status != 200) {
+                    long index = expect(KEY_NOT_FOUND, status, body); // nothing was ever stored
+                    checkCluster(headers);
+                    return listings.apply(index);
+                }
+                String index = headers.getOrDefault("X-Etcd-Index", "");
+                if (!index.matches("[0-9]{1,18}")) {
+                    throw new IOException(NO_V2_API);
+                }
+                checkCluster(headers);
+                T listing = listings.apply(Long.parseLong(index));
+                boolean complete = false;
                 while (body.nextToken() != null) {
                     if (body.currentToken() == JsonToken.FIELD_NAME
                             && body.currentName().equals("node")) {
                         body.nextToken();
-                        nodes(body, files);
+                        nodes(body, listing);
+                        complete = true;
                     }
                 }
-                return index(connection);
-            });
-        } catch (V2Exception e) {
-            if (e.code == KEY_NOT_FOUND) {
-                return e.index; // nothing was ever stored
+                if (!complete) { // it must not pass for an empty store
+                    throw new IOException("the server has sent a malformed listing");
+                }
+                return listing;
             }
-            throw e;
-        }
+        });
     }
 
     /**
@@ -171,30 +150,29 @@ final class V2Source {
      */
     @Nullable
     LiveEvent next(long from) throws IOException {
-        try {
-            return get(
-                            "wait=true&recursive=true&waitIndex=" + from,
-                            (connection, body) -> Optional.ofNullable(event(body)))
-                    .orElse(null);
-        } catch (IdleException e) {
-            return null;
-        } catch (V2Exception e) {
-            if (e.code == EVENT_INDEX_CLEARED) {
-                return new LiveEvent("", new LiveNode(Bytes.EMPTY, null, e.index, 0));
-            }
-            throw e;
+        V2Client.Request request = request().query("wait", "true").query("waitIndex", Long.toString(from));
+        return client.send(request, (status, headers, in) -> readEvent(status, headers, in))
+                .orElse(null);
+    }
+
+    private Optional<LiveEvent> readEvent(int status, Map<String, String> headers, InputStream in) throws IOException {
+        try (JsonParser body = JSON.createParser(in)) {
+            LiveEvent event = status == 200
+                    ? event(body)
+                    : new LiveEvent("", new LiveNode(Bytes.EMPTY, null, expect(EVENT_INDEX_CLEARED, status, body), 0));
+            checkCluster(headers);
+            while (body.nextToken() != null) {} // so that the connection can be used again
+            return Optional.ofNullable(event);
+        } catch (SocketTimeoutException e) {
+            return Optional.empty();
         }
     }
 
     private static @Nullable LiveEvent event(JsonParser body) throws IOException {
         String action = "";
         LiveNode[] found = new LiveNode[1];
-        try {
-            if (body.nextToken() != JsonToken.START_OBJECT) {
-                return null; // the server has ended the request without an event
-            }
-        } catch (SocketTimeoutException e) {
-            throw new IdleException();
+        if (body.nextToken() != JsonToken.START_OBJECT) {
+            return null; // the server has ended the request without an event
         }
         while (body.nextToken() == JsonToken.FIELD_NAME) {
             String field = body.currentName();
@@ -227,6 +205,7 @@ final class V2Source {
         private @Nullable Bytes value;
         private long modifiedIndex;
         private long ttl;
+        private boolean hasChildren;
 
         Fields(long parentTtl) {
             this.parentTtl = parentTtl;
@@ -240,6 +219,7 @@ final class V2Source {
                 case "key" -> key = body.getText();
                 case "value" -> value = Bytes.utf8(body.getText());
                 case "modifiedIndex" -> modifiedIndex = body.getLongValue();
+                case "expiration" -> ttl = Math.max(1, ttl); // a node that is due has no field "ttl"
                 case "ttl" -> ttl = Math.max(1, body.getLongValue());
                 default -> body.skipChildren();
             }
@@ -255,7 +235,7 @@ final class V2Source {
     }
 
     /** Reads a node and all nodes below it. The TTL of a directory stands before its content. */
-    private static void nodes(JsonParser body, Consumer<LiveNode> files) throws IOException {
+    private static void nodes(JsonParser body, Listing listing) throws IOException {
         Deque<Fields> open = new ArrayDeque<>();
         open.push(new Fields(0));
         while (!open.isEmpty()) {
@@ -268,11 +248,14 @@ final class V2Source {
                     node.read(body);
                 }
             } else if (token == JsonToken.START_OBJECT) {
+                node.hasChildren = true;
                 open.push(new Fields(node.effectiveTtl()));
             } else if (token == JsonToken.END_OBJECT) {
                 open.pop();
                 if (node.value != null) {
-                    files.accept(node.toNode());
+                    listing.file(node.toNode());
+                } else if (!open.isEmpty()) {
+                    listing.directory(node.toNode(), !node.hasChildren);
                 }
             } else if (token != JsonToken.END_ARRAY) {
                 throw new IOException("the server has sent a malformed listing");

@@ -5,8 +5,8 @@
  * <p>Starting points: {@link dev.quorate.migrate.live.LiveCopy}, and its port
  * {@link dev.quorate.migrate.live.LiveTarget}.
  *
- * <p>The source is only read. The target stores each change together with the index of the source, so a copy that was
- * interrupted continues without losses.
+ * <p>The source is only read. The target stores each change together with the job and the index of the source. A copy
+ * that continues compares keys and values, so a lost event does no harm.
  *
  * <p>Source: etcd v3.4.45, {@code etcdserver/api/v2http}.
  */

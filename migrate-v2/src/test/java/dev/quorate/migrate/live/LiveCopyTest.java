@@ -118,6 +118,41 @@ final class LiveCopyTest {
     }
 
     @Test
+    void restoresAKeyThatIsOlderThanThePosition() throws Exception {
+        server.set("/a", "1", "");
+        server.set("/b", "2", "");
+        copy("/", TtlMode.KEEP);
+        target.keys.remove("/a");
+        copy("/", TtlMode.KEEP);
+        assertThat(target.keys).isEqualTo(Map.of("/a", "1", "/b", "2"));
+    }
+
+    @Test
+    void failsIfTheTargetHasLostAKey() {
+        server.set("/a", "1", "");
+        assertThatThrownBy(() -> copy("/", TtlMode.KEEP, () -> {
+                    target.keys.clear();
+                    server.set("/b", "2", "");
+                }))
+                .hasMessageContaining("the key /a is missing in the new cluster");
+    }
+
+    @Test
+    void givesALeaseToAKeyThatIsDue() throws Exception {
+        server.set("/a", "1", ",\"expiration\":\"2020-01-01T00:00:00Z\"");
+        copy("/", TtlMode.LEASE);
+        assertThat(target.keys).isEqualTo(Map.of("/a", "1 for 1 s"));
+    }
+
+    @Test
+    void refusesKeysThatTheListingCannotDistinguish() {
+        server.set("/\\ufffd", "1", "");
+        server.set("/\\uFFFD", "2", "");
+        assertThatThrownBy(() -> copy("/", TtlMode.KEEP)).hasMessageContaining("twice");
+        assertThat(target.position).isEqualTo(-1);
+    }
+
+    @Test
     void grantsLeasesAtTheEnd() throws Exception {
         server.set("/a", "1", ",\"expiration\":\"2030-01-01T00:00:00Z\",\"ttl\":70");
         server.set("/b", "1", "");
