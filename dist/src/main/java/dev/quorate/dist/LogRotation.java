@@ -8,6 +8,7 @@ import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.TriggeringPolicy;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.quorate.files.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -162,7 +163,9 @@ final class LogRotation extends ContextAwareBase implements RollingPolicy, Trigg
     public void rollover() throws RolloverFailure {
         String time = TIME.format(Instant.ofEpochMilli(eventMillis).atZone(zone()));
         try {
-            Files.move(file, file.resolveSibling(prefix() + time + extension()));
+            if (!DurableFiles.renameIfAbsent(file, file.resolveSibling(prefix() + time + extension()))) {
+                throw new RolloverFailure("cannot rename " + file + ": it was already rotated at " + time);
+            }
         } catch (IOException e) {
             throw new RolloverFailure("cannot rename " + file, e);
         }

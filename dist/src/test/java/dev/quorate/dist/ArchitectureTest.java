@@ -99,7 +99,7 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.server.password"), List.of(API, "javax.crypto.."), 4),
                 new Line(
                         List.of("dev.quorate.server.backup"),
-                        List.of(API, FILES, SPI, SLF4J, "dev.quorate.server.config"),
+                        List.of(API, FILES, SPI, SLF4J, "dev.quorate.schema", "dev.quorate.server.config"),
                         3),
                 new Line(List.of("dev.quorate.server.corruption"), List.of("dev.quorate.schema", API, SLF4J), 5),
                 new Line(List.of("dev.quorate.server.audit"), List.of(API, FILES, SLF4J), 10),
@@ -277,6 +277,7 @@ class ArchitectureTest {
                         List.of("dev.quorate.dist"),
                         List.of(
                                 API,
+                                FILES,
                                 SLF4J,
                                 "dev.quorate.proxy..",
                                 "dev.quorate.server..",
@@ -309,7 +310,8 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.offline",
                                 "dev.quorate.ctl.shell",
                                 "dev.quorate.ctl.v2",
-                                "javax.naming.."),
+                                "javax.naming..",
+                                "org.jline.utils"),
                         80),
                 new Line(List.of("dev.quorate.ctl.browse"), List.of(API, "dev.quorate.ctl..", "org.snakeyaml.."), 8),
                 new Line(List.of("dev.quorate.ctl.line"), List.of(API, "dev.quorate.ctl..", "picocli.."), 10),

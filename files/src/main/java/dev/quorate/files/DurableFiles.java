@@ -7,6 +7,8 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -122,6 +124,36 @@ public final class DurableFiles {
         syncParent(target);
         if (!source.resolveSibling(target.getFileName()).equals(target)) {
             syncParent(source);
+        }
+    }
+
+    /**
+     * Renames a file durably within its directory, unless the name exists. Of two processes that want the same name,
+     * only one gets it, provided that the file system has hard links.
+     *
+     * @return false if the target exists
+     */
+    public static boolean renameIfAbsent(Path source, Path target) throws IOException {
+        try {
+            if (link(source, target)) {
+                Files.delete(source);
+            } else {
+                Files.move(source, target);
+            }
+        } catch (FileAlreadyExistsException e) {
+            return false;
+        }
+        syncParent(target);
+        return true;
+    }
+
+    /** Creates a hard link. Returns false if the file system refuses it. */
+    private static boolean link(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source);
+            return true;
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            return false; // the rename reports errors that are not about links
         }
     }
 

@@ -2,13 +2,16 @@
 package dev.quorate.security;
 
 import dev.quorate.api.security.TlsFiles;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -55,8 +58,7 @@ final class SelfSigned {
         Path cert = folder.resolve("cert.pem").toAbsolutePath();
         Path key = folder.resolve("key.pem").toAbsolutePath();
         if (!Files.exists(cert) || !Files.exists(key)) {
-            Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.createPrivateDirectories(folder);
             make(cert, key, hosts, years, Instant.ofEpochMilli(nowMillis));
         }
         return new TlsFiles(cert.toString(), key.toString(), cert.toString(), key.toString(), "", "", false, true);
@@ -71,11 +73,18 @@ final class SelfSigned {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            write(cert, "rw-r--r--", certificate(pair, hosts, now, end));
-            write(
-                    key,
-                    "rw-------",
-                    new JcaPKCS8Generator(pair.getPrivate(), null)); // PKCS #8 names the curve; SEC 1 does not always
+            // The key comes last, and an old one goes first: two files that exist always belong together.
+            Files.deleteIfExists(key);
+            Files.deleteIfExists(cert);
+            try (FileChannel file = FileChannel.open(cert, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                Channels.newOutputStream(file).write(pem(certificate(pair, hosts, now, end))); // clients may read it
+                file.force(true);
+            }
+            // PKCS #8 names the curve; SEC 1 does not always.
+            DurableFiles.write(key, pem(new JcaPKCS8Generator(pair.getPrivate(), null)));
+            for (Path file : List.of(cert, key)) {
+                LOG.atInfo().addKeyValue("path", file.toString()).log("created a certificate file");
+            }
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IOException("cannot generate x509 certificate: " + e.getMessage(), e);
         }
@@ -105,14 +114,11 @@ final class SelfSigned {
         return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
     }
 
-    private static void write(Path file, String permissions, Object content) throws IOException {
+    private static byte[] pem(Object content) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
             writer.writeObject(content);
         }
-        Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-        Files.writeString(file, text.toString(), StandardCharsets.US_ASCII);
-        LOG.atInfo().addKeyValue("path", file.toString()).log("created a certificate file");
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 }

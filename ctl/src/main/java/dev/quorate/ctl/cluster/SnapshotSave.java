@@ -16,19 +16,17 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.Set;
 import org.apiguardian.api.API;
 
 /**
@@ -76,7 +74,7 @@ public final class SnapshotSave {
         String version;
         try (Client client = session.hasCommandTimeout() ? session.timedClient() : session.client()) {
             version = download(new MaintenanceCalls(client), part, new Progress(console, "snapshot"));
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replace(part, file);
         } catch (EtcdException e) {
             throw failed(ErrorText.of(e));
         } catch (NoSuchFileException e) {
@@ -112,10 +110,9 @@ public final class SnapshotSave {
         byte[] tail = new byte[0];
         long size = 0;
         long synced = 0;
-        try (FileChannel target = FileChannel.open(
-                part,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        Files.deleteIfExists(part); // a file that exists would keep its permissions
+        try (FileChannel target =
+                DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (Bytes next = stream.receive(calls.client().deadline());
                     next != null;
                     next = stream.receive(calls.client().deadline())) {

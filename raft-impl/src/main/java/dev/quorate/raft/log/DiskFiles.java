@@ -2,15 +2,14 @@
 package dev.quorate.raft.log;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import dev.quorate.files.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
@@ -22,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link LogFiles} in a directory.
  *
- * <p>Uses direct I/O where the file system supports it ({@code DIRECT} and {@code DSYNC}), which needs one system call
- * per write and no copy. Otherwise a write is followed by an fsync of the data. The configuration can disable fsync.
+ * <p>On Linux, uses direct I/O where the file system supports it ({@code DIRECT} and {@code DSYNC}), which needs one
+ * system call per write and no copy. Otherwise a write is followed by an fsync of the data. On macOS, only that fsync
+ * flushes the cache of the drive. The configuration can disable fsync.
  *
  * <p>A file that is open for writing is locked, as etcd locks its WAL files, so that two processes never write to the
  * same log. A lock belongs to the process and is released when the process closes <em>any</em> channel of the file. A
@@ -38,6 +38,7 @@ final class DiskFiles implements LogFiles {
 
     private final Path folder;
     private final boolean sync;
+    private final boolean linux;
     private final Opener opener;
     private volatile @Nullable Boolean direct; // null until the first file is opened
 
@@ -47,12 +48,13 @@ final class DiskFiles implements LogFiles {
     }
 
     DiskFiles(Path folder, boolean sync) {
-        this(folder, sync, FileChannel::open);
+        this(folder, sync, System.getProperty("os.name", ""), FileChannel::open);
     }
 
-    DiskFiles(Path folder, boolean sync, Opener opener) {
+    DiskFiles(Path folder, boolean sync, String system, Opener opener) {
         this.folder = folder;
         this.sync = sync;
+        this.linux = system.equals("Linux");
         this.opener = opener;
     }
 
@@ -88,7 +90,7 @@ final class DiskFiles implements LogFiles {
         Path path = folder.resolve(name);
         Files.deleteIfExists(path);
         try (FileChannel file =
-                FileChannel.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
+                DurableFiles.openPrivate(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer zeroes = ByteBuffer.allocateDirect(CHUNK_BYTES);
             for (long written = 0; written < size; ) {
                 zeroes.clear().limit((int) Math.min(CHUNK_BYTES, size - written));
@@ -107,25 +109,17 @@ final class DiskFiles implements LogFiles {
         Path path = folder.resolve(name);
         boolean useDirect = isDirect(path);
         FileChannel file = opener.open(path, useDirect ? DIRECT : PLAIN);
-        if (!isLocked(file)) {
+        if (!DurableFiles.tryLock(file, false)) {
             file.close();
             throw new IOException(path + " is locked by another process");
         }
         return new Channel(file, sync && !useDirect);
     }
 
-    private static boolean isLocked(FileChannel file) throws IOException {
-        try {
-            return file.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false; // by another log in this process
-        }
-    }
-
     private boolean isDirect(Path path) {
         Boolean supported = direct;
         if (supported == null) {
-            supported = sync && supportsDirect(path);
+            supported = sync && linux && supportsDirect(path);
             direct = supported;
             LOG.atInfo()
                     .addKeyValue("dir", folder)
@@ -158,30 +152,18 @@ final class DiskFiles implements LogFiles {
             try (FileChannel file = FileChannel.open(folder.resolve(name), StandardOpenOption.WRITE)) {
                 file.force(true);
             }
-            syncFolder();
+            DurableFiles.syncDirectory(folder);
         }
     }
 
     @Override
     public void write(String name, byte[] content) throws IOException {
-        Path path = folder.resolve(name);
-        Path temporary = folder.resolve(name + ".tmp");
-        try (FileChannel file = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer data = ByteBuffer.wrap(content);
-            while (data.hasRemaining()) {
-                file.write(data);
-            }
-            file.force(true);
-        }
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        syncFolder();
+        DurableFiles.write(folder.resolve(name), content);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
-        syncFolder();
+        DurableFiles.replace(folder.resolve(from), folder.resolve(to));
     }
 
     @Override
@@ -200,14 +182,6 @@ final class DiskFiles implements LogFiles {
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(folder.resolve(name));
-    }
-
-    private void syncFolder() throws IOException {
-        if (sync) {
-            try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-                entries.force(true);
-            }
-        }
     }
 
     private record Channel(FileChannel file, boolean force) implements LogFile {

@@ -9,7 +9,9 @@ import dev.quorate.raft.log.LogFiles.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +36,7 @@ class DiskFilesTest {
     @Test
     void writesWithoutDirectIoIfTheFileSystemHasLargerBlocks() throws IOException {
         List<Boolean> direct = new ArrayList<>();
-        DiskFiles files = new DiskFiles(folder, true, (file, options) -> {
+        DiskFiles files = new DiskFiles(folder, true, "Linux", (file, options) -> {
             direct.add(options.contains(ExtendedOpenOption.DIRECT));
             FileChannel opened = FileChannel.open(file, options);
             return options.contains(ExtendedOpenOption.DIRECT) ? new LargeBlockChannel(opened) : opened;
@@ -46,6 +48,17 @@ class DiskFilesTest {
             assertThat(files.read(name)[LogFiles.ALIGNMENT]).isEqualTo((byte) 7);
         }
         assertThat(direct).as("direct I/O is tried once").containsExactly(true, false, false);
+    }
+
+    @Test
+    void usesNoDirectIoOnOtherSystemsThanLinux() throws IOException {
+        List<OpenOption> used = new ArrayList<>();
+        DiskFiles files = new DiskFiles(folder, true, "Mac OS X", (file, options) -> {
+            used.addAll(options);
+            return FileChannel.open(file, options);
+        });
+        files.create("a", SIZE).close();
+        assertThat(used).containsExactly(StandardOpenOption.WRITE);
     }
 
     @Test

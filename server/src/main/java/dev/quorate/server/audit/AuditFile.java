@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.audit;
 
+import dev.quorate.files.DurableFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,24 +45,14 @@ final class AuditFile {
         if (path == null) {
             opened = new FileOutputStream(FileDescriptor.out);
         } else {
-            createIfMissing(path);
+            if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                DurableFiles.createPrivateFile(path); // keys may be confidential
+            }
             opened = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             fileKey = keyOf(path);
         }
         stream = opened;
         return opened;
-    }
-
-    /** Creates a file that only its owner can read, since keys may be confidential. */
-    private static void createIfMissing(Path path) throws IOException {
-        if (!Files.exists(path) && Files.getFileStore(parentOf(path)).supportsFileAttributeView("posix")) {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-    }
-
-    private static Path parentOf(Path path) {
-        Path parent = path.toAbsolutePath().getParent();
-        return parent == null ? path.toAbsolutePath() : parent;
     }
 
     private static @Nullable Object keyOf(Path path) throws IOException {
