@@ -68,8 +68,14 @@ public final class AuthStore implements AuthCommand.Target {
     private static AuthState read(StorageReader rows) {
         TreeMap<Bytes, UserRecord> users = new TreeMap<>();
         TreeMap<Bytes, RoleRecord> roles = new TreeMap<>();
-        scan(rows, Buckets.AUTH_USERS, row -> users.put(row.key(), UserRecord.decode(row.value())));
-        scan(rows, Buckets.AUTH_ROLES, row -> roles.put(row.key(), RoleRecord.decode(row.value())));
+        scan(rows, Buckets.AUTH_USERS, row -> {
+            UserRecord user = UserRecord.decode(row.value());
+            users.put(user.name(), user);
+        });
+        scan(rows, Buckets.AUTH_ROLES, row -> {
+            RoleRecord role = RoleRecord.decode(row.value());
+            roles.put(role.name(), role);
+        });
         Bytes revision = rows.get(Buckets.AUTH, Buckets.AUTH_REVISION);
         return new AuthState(
                 ON.equals(rows.get(Buckets.AUTH, Buckets.AUTH_ENABLED)),
@@ -122,12 +128,12 @@ public final class AuthStore implements AuthCommand.Target {
 
     private void put(UserRecord user, WriteBatch batch) {
         state = state.with(user);
-        batch.put(Buckets.AUTH_USERS, user.name(), user.encode());
+        NamedRows.put(batch, Buckets.AUTH_USERS, user.name(), user.encode());
     }
 
     private void put(RoleRecord role, WriteBatch batch) {
         state = state.with(role);
-        batch.put(Buckets.AUTH_ROLES, role.name(), role.encode());
+        NamedRows.put(batch, Buckets.AUTH_ROLES, role.name(), role.encode());
     }
 
     private static <T> T found(@Nullable T value, EtcdError otherwise) {
@@ -214,7 +220,7 @@ public final class AuthStore implements AuthCommand.Target {
         refuseIf(state.enabled() && command.name().equals(ROOT), EtcdError.INVALID_AUTH_MGMT);
         found(state.users().get(command.name()), EtcdError.USER_NOT_FOUND);
         state = state.withoutUser(command.name());
-        batch.delete(Buckets.AUTH_USERS, command.name());
+        NamedRows.delete(batch, Buckets.AUTH_USERS, command.name());
         commitRevision(batch);
         tokens.removeAllOf(command.name());
     }
@@ -270,7 +276,7 @@ public final class AuthStore implements AuthCommand.Target {
         refuseIf(state.enabled() && command.name().equals(ROOT), EtcdError.INVALID_AUTH_MGMT);
         found(state.roles().get(command.name()), EtcdError.ROLE_NOT_FOUND);
         state = state.withoutRole(command.name());
-        batch.delete(Buckets.AUTH_ROLES, command.name());
+        NamedRows.delete(batch, Buckets.AUTH_ROLES, command.name());
         for (UserRecord user : List.copyOf(state.users().values())) {
             if (user.roles().contains(command.name())) {
                 put(without(user, command.name()), batch);

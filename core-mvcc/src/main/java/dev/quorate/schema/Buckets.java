@@ -78,6 +78,9 @@ public final class Buckets {
     /** Key in {@link #CLUSTER}: a {@link DowngradeRecord}. */
     public static final Bytes DOWNGRADE = Bytes.utf8("downgrade");
 
+    /** Longest key of a row in etcd's file format, and so the longest name of a user or a role. */
+    public static final int KEY_BYTES_MAX = 32_768;
+
     private Buckets() {}
 
     /**

@@ -3,6 +3,8 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthNamesResponse;
 import dev.quorate.api.model.AuthResponse;
@@ -20,6 +22,7 @@ import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
 import dev.quorate.auth.Identity;
 import dev.quorate.schema.AuthCommand;
+import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RoleRecord;
 import dev.quorate.schema.UserRecord;
 import java.util.Base64;
@@ -103,11 +106,22 @@ final class AuthService implements Auth {
     @Override
     public CompletableFuture<AuthResponse> userAdd(AuthUserAddRequest request) {
         Bytes name = Bytes.utf8(request.name());
+        if (name.length() > Buckets.KEY_BYTES_MAX) {
+            return tooLong("user", name);
+        }
         if (request.noPassword()) {
             return change(new AuthCommand.UserAdd(name, Bytes.EMPTY, NO_PASSWORD, Bytes.EMPTY));
         }
         return hash(name, request.password())
                 .thenCompose(hash -> change(new AuthCommand.UserAdd(name, Bytes.EMPTY, Bytes.EMPTY, hash)));
+    }
+
+    /** Refuses a name that etcd's file format cannot store. etcd itself crashes when it applies such a request. */
+    private static CompletableFuture<AuthResponse> tooLong(String kind, Bytes name) {
+        return CompletableFuture.failedFuture(new EtcdException(
+                StatusCode.INVALID_ARGUMENT,
+                "etcdserver: " + kind + " name is too long: it has " + name.length() + " bytes, the limit is "
+                        + Buckets.KEY_BYTES_MAX));
     }
 
     /** Returns the hash of a new password in Base64. Hashing is expensive, so permissions are checked before. */
@@ -177,7 +191,8 @@ final class AuthService implements Auth {
 
     @Override
     public CompletableFuture<AuthResponse> roleAdd(String name) {
-        return change(new AuthCommand.RoleAdd(Bytes.utf8(name)));
+        Bytes role = Bytes.utf8(name);
+        return role.length() > Buckets.KEY_BYTES_MAX ? tooLong("role", role) : change(new AuthCommand.RoleAdd(role));
     }
 
     @Override
