@@ -44,4 +44,16 @@ public interface SnapshotFormat {
      * @throws SnapshotException if the file is malformed or cannot be read
      */
     SnapshotFile open(Path file);
+
+    /**
+     * Opens a snapshot file to read a few rows. May leave pages unread, so a scan may find damage later. The default
+     * calls {@link #open}.
+     *
+     * @param file path of the file, which must not change while it is open
+     * @return the open file; the caller must close it
+     * @throws SnapshotException if the file is malformed or cannot be read
+     */
+    default SnapshotFile openUnverified(Path file) {
+        return open(file);
+    }
 }

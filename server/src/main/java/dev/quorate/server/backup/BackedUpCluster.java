@@ -16,6 +16,13 @@ public interface BackedUpCluster {
     long memberId();
 
     /**
+     * Returns the id of the cluster.
+     *
+     * @return the id, unsigned
+     */
+    long clusterId();
+
+    /**
      * Returns whether this member is the leader. Cheap.
      *
      * @return true if it is

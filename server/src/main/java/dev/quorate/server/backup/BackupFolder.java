@@ -7,41 +7,28 @@ import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Locale;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Directory of backups. Several members may share it.
+ * Writes backups to a directory. Several members and clusters may share it.
  *
  * <pre>
  * backup-2026-05-01T06-00-00Z.db               complete and verified, in the format of etcdctl snapshot save
  * backup-2026-05-01T12-00-00Z.db.8e9e05c.part  being written by the member 8e9e05c
+ * .latest-cdf818194e3a8c32                     link to the last backup of a cluster, if there are several clusters
  * </pre>
  *
- * <p>All methods block. Not thread-safe, except {@link #lastMillis}.
+ * <p>All methods block. Not thread-safe.
  */
 final class BackupFolder {
-    private static final String PREFIX = "backup-";
-    private static final String SUFFIX = ".db";
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-
     /** Space that a backup leaves free: the member may store its data on the same file system. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
@@ -58,38 +45,6 @@ final class BackupFolder {
         this.partSuffix = "." + Long.toHexString(memberId) + ".part";
     }
 
-    /** Returns the time of the last backup in milliseconds since 1970. */
-    OptionalLong lastMillis() throws IOException {
-        return backups().stream().mapToLong(BackupFolder::millisOf).max();
-    }
-
-    /** Returns the complete backups, the oldest one first. */
-    private List<Path> backups() throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> millisOf(file) >= 0)
-                    .sorted(Comparator.comparingLong(BackupFolder::millisOf))
-                    .toList();
-        }
-    }
-
-    /** Returns the time in the name of a backup; -1 for other files. */
-    private static long millisOf(Path file) {
-        String name = String.valueOf(file.getFileName());
-        if (!name.startsWith(PREFIX) || !name.endsWith(SUFFIX)) {
-            return -1;
-        }
-        try {
-            return LocalDateTime.parse(name.substring(PREFIX.length(), name.length() - SUFFIX.length()), TIME)
-                    .toInstant(ZoneOffset.UTC)
-                    .toEpochMilli();
-        } catch (DateTimeParseException e) {
-            return -1;
-        }
-    }
-
     /**
      * Writes the content of a backup to a temporary file.
      *
@@ -100,11 +55,12 @@ final class BackupFolder {
      * @throws IOException if it cannot be written or was cancelled; no file is left then
      */
     Path write(SnapshotStream snapshot, long millis, BooleanSupplier isCancelled) throws IOException {
-        Files.createDirectories(folder);
+        DurableFiles.createPrivateDirectories(folder);
         removeParts();
-        Path part = folder.resolve(PREFIX + TIME.format(Instant.ofEpochMilli(millis)) + SUFFIX + partSuffix);
+        Path part = folder.resolve(BackupName.of(millis) + partSuffix);
         boolean written = false;
-        try (FileChannel file = FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+                DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             write(snapshot, file, isCancelled);
             written = true;
             return part;
@@ -116,7 +72,8 @@ final class BackupFolder {
     }
 
     /**
-     * Reads a written file back, verifies it, and only then gives it the name of a backup.
+     * Reads a written file back, verifies it, and only then gives it the name of a backup. If that name exists, the
+     * backup gets that of the next free second.
      *
      * @param part the file
      * @return the backup
@@ -125,23 +82,29 @@ final class BackupFolder {
     Path complete(Path part) throws IOException {
         try {
             verify(part);
-            String name = String.valueOf(part.getFileName());
-            Path backup = folder.resolve(name.substring(0, name.length() - partSuffix.length()));
-            Files.move(part, backup, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-                entries.force(true);
+            for (long millis = millisOfPart(part); ; millis += 1000) {
+                Path backup = folder.resolve(BackupName.of(millis));
+                if (DurableFiles.renameIfAbsent(part, backup)) {
+                    return backup;
+                }
             }
-            return backup;
         } finally {
             Files.deleteIfExists(part);
         }
     }
 
+    /** Returns the time in the name of a temporary file of this member; -1 for other files. */
+    private long millisOfPart(Path file) {
+        String name = String.valueOf(file.getFileName());
+        return name.endsWith(partSuffix)
+                ? BackupName.millisOf(name.substring(0, name.length() - partSuffix.length()))
+                : -1;
+    }
+
     /** Removes the files that this member has left behind when it was killed. */
     private void removeParts() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            for (Path file :
-                    files.filter(file -> file.toString().endsWith(partSuffix)).toList()) {
+            for (Path file : files.filter(file -> millisOfPart(file) >= 0).toList()) {
                 Files.deleteIfExists(file);
             }
         }
@@ -190,11 +153,14 @@ final class BackupFolder {
         }
     }
 
-    /** Removes the oldest backups. */
-    void retain(int count) throws IOException {
-        List<Path> backups = backups();
-        for (Path oldest : backups.subList(0, Math.max(0, backups.size() - count))) {
-            Files.deleteIfExists(oldest);
+    /** Points the link of a cluster to a backup. The link is hidden, so that no pattern of a script matches it. */
+    void linkLatest(long clusterId, Path backup, boolean shared) throws IOException {
+        Path link = folder.resolve(".latest-" + Long.toHexString(clusterId));
+        if (shared || Files.isSymbolicLink(link)) {
+            Path part = link.resolveSibling(link.getFileName() + partSuffix);
+            Files.deleteIfExists(part);
+            Files.createSymbolicLink(part, folder.relativize(backup));
+            DurableFiles.replace(part, link);
         }
     }
 }

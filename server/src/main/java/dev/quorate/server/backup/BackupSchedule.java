@@ -51,6 +51,7 @@ public final class BackupSchedule implements AutoCloseable {
     private final BackupConfig config;
     private final BackedUpCluster cluster;
     private final BackupFolder folder;
+    private final BackupRetention retention;
     private final PeerCalls calls;
     private final Clock clock;
     private final Executor worker;
@@ -109,6 +110,7 @@ public final class BackupSchedule implements AutoCloseable {
         this.config = config;
         this.cluster = cluster;
         this.folder = new BackupFolder(config.folder().orElseThrow(), format, cluster.memberId());
+        this.retention = new BackupRetention(config.folder().orElseThrow(), format);
         this.calls = calls;
         this.clock = platform.clock();
         this.worker = platform.worker();
@@ -149,7 +151,7 @@ public final class BackupSchedule implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return new Status(folder.lastMillis().orElse(0), writing).encode();
+                        return new Status(lastMillis(clock.wallMillis()), writing).encode();
                     } catch (IOException e) {
                         return new Status(0, writing).encode();
                     }
@@ -191,15 +193,22 @@ public final class BackupSchedule implements AutoCloseable {
     /** Returns the time until the next backup of the cluster is due. */
     private long nanosUntilDue() throws IOException {
         long now = clock.wallMillis();
-        long last = Math.min(now, folder.lastMillis().orElse(0));
+        long last = lastMillis(now);
         for (long member : cluster.otherMembers()) {
             Status status = ask(member);
             if (status.running()) {
                 return settleNanos;
             }
-            last = Math.max(last, Math.min(now, status.lastMillis()));
+            if (!BackupName.isFuture(status.lastMillis(), now)) {
+                last = Math.max(last, status.lastMillis());
+            }
         }
-        return config.interval().toNanos() - TimeUnit.MILLISECONDS.toNanos(now - last);
+        // A clock that was reset to 1970 must not take "no backup" for a recent one.
+        return last == 0 ? 0 : config.interval().toNanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, now - last));
+    }
+
+    private long lastMillis(long nowMillis) throws IOException {
+        return retention.lastMillis(cluster.memberId(), nowMillis).orElse(0);
     }
 
     /** Returns the status of another member; {@code NONE} if it has no backups or does not respond. */
@@ -222,8 +231,9 @@ public final class BackupSchedule implements AutoCloseable {
         long millis = clock.wallMillis();
         LOG.info("saving a backup");
         writing = true;
+        Path backup;
         try {
-            Path backup = folder.complete(write(millis));
+            backup = folder.complete(write(millis));
             long bytes = Files.size(backup);
             long nanos = clock.monotonicNanos() - start;
             lastSuccessMillis = millis;
@@ -238,7 +248,12 @@ public final class BackupSchedule implements AutoCloseable {
         } finally {
             writing = false;
         }
-        folder.retain(config.retention());
+        boolean shared = retention.retain(backup, config.retention(), millis);
+        try {
+            folder.linkLatest(cluster.clusterId(), backup, shared);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("cannot create the link to the latest backup");
+        }
     }
 
     private Path write(long millis) throws IOException {

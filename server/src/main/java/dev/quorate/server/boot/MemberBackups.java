@@ -85,6 +85,11 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
     }
 
     @Override
+    public long clusterId() {
+        return services().cluster().memberList(false).join().header().clusterId();
+    }
+
+    @Override
     public boolean isLeader() {
         RaftNode raft = node;
         return raft != null && raft.status().isLeader();

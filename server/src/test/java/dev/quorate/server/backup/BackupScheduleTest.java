@@ -7,20 +7,14 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.api.snapshot.SnapshotException;
-import dev.quorate.api.snapshot.SnapshotFile;
-import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.api.snapshot.SnapshotImage;
-import dev.quorate.api.storage.Bucket;
-import dev.quorate.api.storage.StorageReader;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.app.CountedMetrics;
 import dev.quorate.server.config.BackupConfig;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -41,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups of member 1 with a clock that the test controls. The worker runs its tasks at once. */
 class BackupScheduleTest {
     private static final String OTHER = "backup-2026-05-01T05-30-00Z.db";
+    private static final String ROWS = TextSnapshots.rows(List.of(1L, 2L, 3L), List.of(), 5, false, false);
     private static final Duration INTERVAL = Duration.ofHours(6);
 
     @TempDir
@@ -62,6 +57,11 @@ class BackupScheduleTest {
         }
 
         @Override
+        public long clusterId() {
+            return 9;
+        }
+
+        @Override
         public boolean isLeader() {
             return leader;
         }
@@ -74,7 +74,7 @@ class BackupScheduleTest {
         @Override
         public SnapshotStream snapshot() {
             Iterator<SnapshotResponse> chunks = List.of(
-                            new SnapshotResponse(4, Bytes.utf8("data "), ""),
+                            new SnapshotResponse(4, Bytes.utf8(ROWS), ""),
                             new SnapshotResponse(0, Bytes.utf8(content), ""))
                     .iterator();
             return new SnapshotStream() {
@@ -106,31 +106,6 @@ class BackupScheduleTest {
         }
     }
 
-    /** Format whose files are valid if they end with "good". */
-    private static final class Format implements SnapshotFormat {
-        @Override
-        public SnapshotImage image(StorageReader state, List<Bucket> buckets) {
-            throw new UnsupportedOperationException("the stream has the content");
-        }
-
-        @Override
-        public SnapshotFile open(Path file) {
-            return (SnapshotFile) Proxy.newProxyInstance(
-                    SnapshotFile.class.getClassLoader(),
-                    new Class<?>[] {SnapshotFile.class},
-                    (proxy, method, arguments) -> switch (method.getName()) {
-                        case "hasHash" -> true;
-                        case "verifyHash" -> {
-                            if (!Files.readString(file).equals("data good")) {
-                                throw new SnapshotException("expected sha256 [1], got [2]", null);
-                            }
-                            yield null;
-                        }
-                        default -> null;
-                    });
-        }
-    }
-
     @BeforeEach
     void create() {
         Clock clock = new Clock() {
@@ -148,7 +123,7 @@ class BackupScheduleTest {
                 new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2),
                 new Cluster(),
                 new Calls(),
-                new Format(),
+                new TextSnapshots(),
                 new BackupSchedule.Platform(clock, metrics, Runnable::run, TimeUnit.SECONDS.toNanos(1)));
     }
 
@@ -191,9 +166,19 @@ class BackupScheduleTest {
         assertThat(files()).isEmpty(); // the previous leader may not have stepped down yet
         pass(Duration.ZERO);
         assertThat(files()).containsExactly("backup-2026-05-01T12-00-08Z.db");
-        assertThat(work.resolve("backups").resolve(files().get(0))).hasContent("data good");
+        assertThat(work.resolve("backups").resolve(files().get(0))).hasContent(ROWS + "good");
         assertThat(count("success")).isEqualTo(1);
-        assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(9);
+        assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(ROWS.length() + 4);
+    }
+
+    @Test
+    void onlyTheOwnerCanReadABackup() throws IOException {
+        leader = true;
+        pass(Duration.ZERO);
+        Path folder = work.resolve("backups");
+        assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(Files.getPosixFilePermissions(folder.resolve(files().get(0))))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
@@ -217,7 +202,7 @@ class BackupScheduleTest {
 
         leader = false;
         pass(INTERVAL);
-        Files.createFile(work.resolve("backups").resolve("backup-2026-05-01T13-00-00Z.db")); // in a shared directory
+        Files.writeString(work.resolve("backups/backup-2026-05-01T13-00-00Z.db"), ROWS + "good"); // a shared directory
         leader = true;
         pass(Duration.ZERO);
         assertThat(files()).hasSize(2);
@@ -267,7 +252,7 @@ class BackupScheduleTest {
 
     @Test
     void reportsItsLastBackupToOtherMembers() throws IOException {
-        Files.createFile(Files.createDirectories(work.resolve("backups")).resolve(OTHER));
+        Files.writeString(Files.createDirectories(work.resolve("backups")).resolve(OTHER), ROWS + "good");
         BackupSchedule.Status status =
                 BackupSchedule.Status.decode(Objects.requireNonNull(handlers.get(BackupSchedule.CALL))
                         .answer(Bytes.EMPTY)

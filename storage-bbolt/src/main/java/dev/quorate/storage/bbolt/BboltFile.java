@@ -36,10 +36,15 @@ final class BboltFile implements SnapshotFile {
     }
 
     static BboltFile open(Path path) {
+        return open(path, true);
+    }
+
+    /** @param allPages false to read only the list of the buckets */
+    static BboltFile open(Path path, boolean allPages) {
         DataFile data = new DataFile(path);
         try {
             BboltFile opened = new BboltFile(data, metaOf(data));
-            opened.check();
+            opened.check(allPages);
             return opened;
         } catch (RuntimeException e) {
             data.close();
@@ -53,7 +58,7 @@ final class BboltFile implements SnapshotFile {
         return found;
     }
 
-    private void check() {
+    private void check(boolean allPages) {
         PageMarks marks = new PageMarks(file, meta.pages());
         marks.add(0, 1);
         TreeWalk root = new TreeWalk(file, meta.pages(), marks).from(meta.root());
@@ -65,12 +70,12 @@ final class BboltFile implements SnapshotFile {
             Slot slot = new Slot(page.id(), root.value());
             slots.put(root.key().compact(), slot);
             TreeWalk rows = walk(slot, marks);
-            while (rows.next()) {
+            while (allPages && rows.next()) {
                 refuseBucket(rows);
                 rows.value();
             }
         }
-        if (meta.freeList() != Meta.NO_FREE_LIST) {
+        if (allPages && meta.freeList() != Meta.NO_FREE_LIST) {
             checkFreeList(marks);
         }
     }

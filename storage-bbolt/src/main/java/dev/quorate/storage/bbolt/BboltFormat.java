@@ -25,4 +25,9 @@ public final class BboltFormat implements SnapshotFormat {
     public SnapshotFile open(Path file) {
         return BboltFile.open(file);
     }
+
+    @Override
+    public SnapshotFile openUnverified(Path file) {
+        return BboltFile.open(file, false);
+    }
 }

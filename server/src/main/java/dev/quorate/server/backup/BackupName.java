@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Locale;
+
+/** Names such as {@code backup-2026-05-01T06-00-00Z.db}. Scripts of users match and sort them. */
+final class BackupName {
+    private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
+                    "'backup-'yyyy-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    /** Difference between the clocks of two members that does not count as a wrong clock. */
+    private static final long SKEW_MILLIS_MAX = 60_000;
+
+    private BackupName() {}
+
+    static String of(long millis) {
+        return FORMAT.format(Instant.ofEpochMilli(millis));
+    }
+
+    /** Returns the time in the name of a backup; -1 for other names. */
+    static long millisOf(String name) {
+        try {
+            return LocalDateTime.parse(name, FORMAT).toInstant(ZoneOffset.UTC).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            return -1;
+        }
+    }
+
+    /** Returns whether a time is so far ahead that one of the two clocks is wrong. */
+    static boolean isFuture(long millis, long nowMillis) {
+        return millis > nowMillis + SKEW_MILLIS_MAX;
+    }
+}
