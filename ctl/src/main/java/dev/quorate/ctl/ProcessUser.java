@@ -3,12 +3,26 @@ package dev.quorate.ctl;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.Output;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jline.utils.Signals;
 
 /** Terminal and signals of the process, through which the user interacts with a command. */
 final class ProcessUser implements Console.User {
-    private static final int END_SECONDS_MAX = 30;
+    private static final int SIGINT = 2;
+    private static final int SIGTERM = 15;
+
+    /** Signals within this time count as one: {@code timeout} signals both the process and its group. */
+    private static final int ECHO_MILLIS = 100;
+
+    private static final int NOTICE_MILLIS = 900;
+
+    private final List<Thread> hooks = new ArrayList<>();
 
     @Override
     @SuppressWarnings("SystemConsoleNull") // the launcher sets jdk.console, so that it is null without a terminal
@@ -29,21 +43,52 @@ final class ProcessUser implements Console.User {
         return System.getenv("QUORATE_INTERACTIVE") != null;
     }
 
-    /** The JVM ends after its hooks, but with the exit code of the signal. So the hook waits for the command to end. */
     @Override
-    public void onEnd(Runnable action) {
-        Runnable hook = () -> {
-            action.run();
-            try {
-                new CountDownLatch(1).await(END_SECONDS_MAX, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        };
+    public synchronized void onEnd(Runnable action) {
+        Thread hook = new Thread(() -> end(action), "signal");
         try {
-            Runtime.getRuntime().addShutdownHook(new Thread(hook, "signal"));
+            Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException e) { // the signal has arrived already
             throw EtcdError.CONTEXT_CANCELED.exception();
         }
+        hooks.add(hook);
+    }
+
+    @Override
+    public synchronized boolean removeEndActions() {
+        try {
+            hooks.forEach(Runtime.getRuntime()::removeShutdownHook);
+            hooks.clear();
+            return true;
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Runs an action, and then blocks: the JVM would end after its hooks, with the exit code of the signal. The main
+     * thread ends the process when the command has returned.
+     */
+    private static void end(Runnable action) {
+        action.run();
+        CountDownLatch never = new CountDownLatch(1);
+        try {
+            never.await(ECHO_MILLIS, TimeUnit.MILLISECONDS);
+            Signals.register("INT", () -> abort(SIGINT));
+            Signals.register("TERM", () -> abort(SIGTERM));
+            never.await(NOTICE_MILLIS, TimeUnit.MILLISECONDS);
+            Output.forMessages(new FileOutputStream(FileDescriptor.err))
+                    .println("waiting for the command to finish; a second signal ends it at once")
+                    .flush();
+            never.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends the process and the programs that it has started, which must not continue without their lock. */
+    private static void abort(int signal) {
+        ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(128 + signal);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.dist.blackbox.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a fake {@code java} that records its arguments. */
+@Timeout(120)
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("src/main/launch/quorated");
 
@@ -28,6 +31,7 @@ class LauncherTest {
         Files.copy(LAUNCHER, work.resolve("home/bin/quorated"));
         Files.createDirectories(work.resolve("home/lib"));
         Files.copy(Path.of("src/main/launch/find-java"), work.resolve("home/lib/find-java"));
+        Files.copy(Path.of("src/main/launch/prepare-jvm"), work.resolve("home/lib/prepare-jvm"));
         Files.writeString(work.resolve("home/lib/class-path"), "a.jar b.jar\n");
     }
 
@@ -98,16 +102,13 @@ class LauncherTest {
         Files.copy(Path.of("src/main/launch/quoratectl"), work.resolve("home/compat/etcdutl"));
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
         Files.createFile(work.resolve("home/lib/quoratectl-25.jsa"));
-        java(
-                "some",
-                "JAVA_VERSION=\"" + version + "\"\n",
-                "for word; do echo \"<$word>\"; done; echo $LC_ALL $QUORATE_LC_ALL");
+        java("some", "JAVA_VERSION=\"" + version + "\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("compat/etcdutl", "some", "some").lines())
                 .contains(
                         "<-XX:SharedArchiveFile=" + work.resolve("home/lib").resolve(archive) + ">",
                         "<-Dquorate.program=etcdutl>",
                         "<" + work.resolve("home/lib/c.jar") + ">")
-                .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8 POSIX");
+                .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8");
     }
 
     @ParameterizedTest
@@ -120,5 +121,79 @@ class LauncherTest {
 
         assertThat(start("bin/quoratectl", "some", "some", line.split(" ")).contains("-Xrs"))
                 .isNotEqualTo(handles);
+    }
+
+    /** Runs the launcher of the server after some commands of the shell. */
+    private Program startAfter(String commands, String... words) throws IOException, InterruptedException {
+        return Program.run(List.of(
+                "bash",
+                "-c",
+                "export JAVA_HOME=$1/new; " + commands + "; exec /bin/sh \"$1/home/bin/quorated\" "
+                        + String.join(" ", words),
+                "bash",
+                work.toString()));
+    }
+
+    /** Installs the real Java, which prints its settings instead of running the server. */
+    private void installRealJava() throws IOException {
+        java(
+                "new",
+                "JAVA_VERSION=\"17\"\n",
+                "for word; do shift; [ \"$word\" = -cp ] && word=-version; set -- \"$@\" \"$word\"; done; exec '"
+                        + System.getProperty("java.home") + "/bin/java' -XX:+PrintCommandLineFlags \"$@\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xmx64m', +UseParallelGC, MaxHeapSize=67108864",
+        "export JDK_JAVA_OPTIONS='-XX:+UseSerialGC -XX:MaxHeapSize=134217728', +UseParallelGC, MaxHeapSize=134217728",
+        "export _JAVA_OPTIONS='-XX:+UseG1GC -Xmx65536K', +UseG1GC, MaxHeapSize=67108864",
+        "export JAVA_TOOL_OPTIONS=-XX:+UseG1GC QUORATE_JAVA_OPTS='-XX:+UseSerialGC -Xmx1g', +UseSerialGC, NewSize=",
+        "ulimit -v 2000000, +UseParallelGC, MaxRAM="
+    })
+    void startsTheJvmBesideOptionsAndLimitsOfTheUser(String commands, String collector, String size)
+            throws IOException, InterruptedException {
+        installRealJava();
+
+        Program result = startAfter(commands);
+
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+        assertThat(result.out() + result.err()).contains("-XX:" + collector, "-XX:" + size);
+    }
+
+    @Test
+    void startsWithoutProcAndWithoutPrograms() throws IOException, InterruptedException {
+        installRealJava();
+        Path script = work.resolve("home/lib/prepare-jvm");
+        Files.writeString(script, Files.readString(script).replace("/proc/", "/no-proc/"));
+        Files.writeString(work.resolve("home/VERSION"), "one\ntwo\n");
+
+        assertThat(startAfter("PATH=/nothing").err())
+                .contains("MaxRAMPercentage=40")
+                .doesNotContain("no-proc");
+        assertThat(startAfter("PATH=/nothing", "--version")).isEqualTo(new Program(0, "one\ntwo\n", ""));
+    }
+
+    @Test
+    void replacesClosedDescriptorsAndADeletedDirectory() throws IOException, InterruptedException {
+        java(
+                "new",
+                "JAVA_VERSION=\"17\"\n",
+                "cat && echo out && echo err >&2 && [ -n \"$(pwd -P)\" ] && ! touch file && exit 7");
+
+        assertThat(startAfter("mkdir gone; cd gone; rmdir ../gone; exec <&- >&- 2>&-")
+                        .exitCode())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void explainsALimitOfVirtualMemoryThatIsTooLow() throws IOException, InterruptedException {
+        installRealJava();
+
+        assertThat(startAfter("ulimit -v 500000"))
+                .isEqualTo(new Program(
+                        1,
+                        "",
+                        "quorated: the limit of virtual memory (ulimit -v) is 500000 KiB; Java needs 1310720\n"));
     }
 }

@@ -47,11 +47,20 @@ public record Console(
 
         /**
          * Registers an action for the first signal that asks the process to end. The process then ends when the command
-         * has returned, with its exit code.
+         * has returned, with its exit code, or at a second signal.
          *
          * @param action makes the command return; called on a thread of its own, must not block
          */
         void onEnd(Runnable action);
+
+        /**
+         * Removes the actions of a command that has returned, if the process continues with another one.
+         *
+         * @return false if a signal has asked the process to end
+         */
+        default boolean removeEndActions() {
+            return true;
+        }
     }
 
     /**

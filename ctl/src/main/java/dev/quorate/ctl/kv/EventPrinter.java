@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.kv;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
@@ -16,6 +17,7 @@ import dev.quorate.ctl.text.Quoted;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Prints the events of a watch and runs a program for each.
@@ -24,7 +26,7 @@ import java.util.Map;
  * @param display output of the events
  * @param program program and arguments; may be empty
  */
-record EventPrinter(Console console, Display display, List<String> program) {
+record EventPrinter(Console console, Display display, List<Bytes> program) {
     /** Prints until the server ends the watch. */
     void print(Watcher watcher) {
         boolean running = true;
@@ -66,23 +68,24 @@ record EventPrinter(Console console, Display display, List<String> program) {
         if (program.isEmpty()) {
             return;
         }
-        Map<String, String> variables = Map.of(
-                "ETCD_WATCH_REVISION", Long.toString(response.header().revision()),
-                "ETCD_WATCH_EVENT_TYPE", Quoted.of(event.type().name()),
-                "ETCD_WATCH_KEY", Quoted.of(event.kv().key()),
-                "ETCD_WATCH_VALUE", Quoted.of(event.kv().value()));
+        Map<String, Bytes> variables = Map.of(
+                "ETCD_WATCH_REVISION",
+                        Bytes.utf8(Long.toString(response.header().revision())),
+                "ETCD_WATCH_EVENT_TYPE", Bytes.utf8(Quoted.of(event.type().name())),
+                "ETCD_WATCH_KEY", Bytes.utf8(Quoted.of(event.kv().key())),
+                "ETCD_WATCH_VALUE", Bytes.utf8(Quoted.of(event.kv().value())));
         String problem;
         try {
             int code = ChildProcess.run(program, variables);
             problem = code == 0 ? "" : "exit status " + code;
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            problem = "interrupted";
         }
         if (!problem.isEmpty()) {
-            console.err().println("command " + program + " error (" + problem + ")");
+            String words = program.stream().map(Quoted::of).collect(Collectors.joining(" ", "[", "]"));
+            console.err()
+                    .println("command " + words + " error (" + problem + ")")
+                    .flush();
             throw new ExitException(ExitException.FAILED, "");
         }
     }

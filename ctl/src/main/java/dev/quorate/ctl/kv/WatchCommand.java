@@ -75,7 +75,7 @@ final class WatchCommand {
      * @param range key, and the end of the range if there is one
      * @param program program and arguments; may be empty
      */
-    private record Target(List<Bytes> range, List<String> program) {}
+    private record Target(List<Bytes> range, List<Bytes> program) {}
 
     private static Target target(Arguments arguments, Console console) {
         int dashes = arguments.countBeforeDashes();
@@ -99,7 +99,7 @@ final class WatchCommand {
         if (range.isEmpty()) {
             throw ExitException.badArguments(WRONG_COUNT);
         }
-        return new Target(range, dashes < 0 ? List.of() : arguments.textsFrom(dashes));
+        return new Target(range, dashes < 0 ? List.of() : arguments.bytesFrom(dashes));
     }
 
     private static WatchCreateRequest request(List<Bytes> words, Arguments arguments) {

@@ -176,6 +176,16 @@ public final class Arguments {
     }
 
     /**
+     * Returns the arguments from an index on.
+     *
+     * @param start first position
+     * @return the bytes as they were given
+     */
+    public List<Bytes> bytesFrom(int start) {
+        return words.subList(start, words.size()).stream().map(ByteText::bytes).toList();
+    }
+
+    /**
      * Returns the number of arguments before {@code --}.
      *
      * @return the number; -1 if the command line has no {@code --}

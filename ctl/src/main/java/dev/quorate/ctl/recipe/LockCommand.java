@@ -28,7 +28,8 @@ final class LockCommand {
 
                     Without a program, the command prints the key of the lock and holds it until SIGINT or SIGTERM.
                     A program finds the key in ETCD_LOCK_KEY and the revision in ETCD_LOCK_REV. Its exit code becomes that of
-                    the command.\
+                    the command. After a signal, the command keeps the lock until the program has ended. A second signal
+                    kills the program.\
                     """)
                 .flags(Flag.number("ttl", 10, "seconds after which the lock is released if this process has failed"))
                 .runs(LockCommand::run);
@@ -66,20 +67,28 @@ final class LockCommand {
         queue.leave();
     }
 
-    private static void runProgram(Arguments arguments, KeyQueue queue, long revision) throws IOException {
-        Map<String, String> variables =
-                Map.of("ETCD_LOCK_KEY", queue.key().toUtf8(), "ETCD_LOCK_REV", Long.toString(revision));
-        int code;
+    private static void runProgram(Arguments arguments, KeyQueue queue, long revision) {
+        Map<String, Bytes> variables =
+                Map.of("ETCD_LOCK_KEY", queue.key(), "ETCD_LOCK_REV", Bytes.utf8(Long.toString(revision)));
+        ExitException failure;
         try {
-            code = ChildProcess.run(arguments.textsFrom(1), variables);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ExitException(ExitException.FAILED, "interrupted");
-        } finally {
-            queue.leave();
+            int code = ChildProcess.run(arguments.bytesFrom(1), variables);
+            failure = code == 0 ? null : new ExitException(code, "exit status " + code);
+        } catch (IOException e) {
+            failure = new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
         }
-        if (code != 0) {
-            throw new ExitException(code, "exit status " + code);
+        boolean interrupted = Thread.interrupted(); // by Ctrl-C in the shell, which must not cancel the release
+        try {
+            queue.leave();
+        } catch (EtcdException e) {
+            throw failure == null ? e : failure; // as in etcdctl, the result of the program comes first
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 }

@@ -77,6 +77,10 @@ public final class ShellCommand {
             console.err().println("Error: " + e.getMessage()).flush();
             return ExitException.INVALID_INPUT;
         }
-        return words.isEmpty() ? 0 : program.run(words, console);
+        int code = words.isEmpty() ? 0 : program.run(words, console);
+        if (!console.user().removeEndActions()) {
+            throw new ExitException(ExitException.FAILED, "a signal has ended the shell");
+        }
+        return code;
     }
 }

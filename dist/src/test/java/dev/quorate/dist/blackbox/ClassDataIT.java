@@ -22,7 +22,7 @@ class ClassDataIT {
                 List.of(TestPrograms.quorate().resolveSibling(launcher).toString(), "--help"),
                 Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintSharedArchiveAndExit"));
 
-        assertThat(listing.out().lines().filter(line -> line.contains("sun.security.ssl.Finished")))
+        assertThat((listing.out() + listing.err()).lines().filter(line -> line.contains("sun.security.ssl.Finished")))
                 .isNotEmpty();
     }
 
