@@ -146,6 +146,7 @@ class ArchitectureTest {
                                 SPI,
                                 "dev.quorate.migrate.store",
                                 "dev.quorate.raft.log",
+                                "dev.quorate.server.boot",
                                 "dev.quorate.server.offline",
                                 "com.fasterxml.jackson.core.."),
                         25),

@@ -2,23 +2,26 @@
 package dev.quorate.migrate;
 
 import dev.quorate.migrate.store.V2Node;
-import dev.quorate.server.offline.MemberImport;
-import org.jspecify.annotations.Nullable;
+import dev.quorate.server.offline.ImportedStore;
+import java.util.Set;
 
 /**
  * Grants a lease for each file with a TTL. A file also expires with a directory above it.
  *
- * <p>The ids depend only on the v2 data, so that they are equal on all members.
+ * <p>The ids depend only on the data, so that they are equal on all members.
  */
 final class Leases {
     private static final long FIRST_ID = 1L << 62; // etcd's ids are random numbers of 63 bits
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    private final @Nullable MemberImport target; // null for a dry run
+    private final ImportedStore target;
+    private final Set<Long> ids;
     private final long nowNanos;
 
-    Leases(@Nullable MemberImport target, long nowNanos) {
+    /** The set has the ids of the existing leases, and receives the new ones. */
+    Leases(ImportedStore target, Set<Long> ids, long nowNanos) {
         this.target = target;
+        this.ids = ids;
         this.nowNanos = nowNanos;
     }
 
@@ -34,10 +37,11 @@ final class Leases {
             return 0;
         }
         long id = FIRST_ID + file.modifiedIndex();
-        long seconds = Math.floorDiv(expiry - nowNanos - 1, NANOS_PER_SECOND) + 1;
-        if (target != null) {
-            target.grant(id, Math.max(1, seconds)); // the leader revokes an expired one through the log
+        while (!ids.add(id)) { // a client of the v3 API has chosen this id
+            id++;
         }
+        long seconds = Math.floorDiv(expiry - nowNanos - 1, NANOS_PER_SECOND) + 1;
+        target.grant(id, Math.max(1, seconds)); // the leader revokes an expired one through the log
         return id;
     }
 }

@@ -2,19 +2,14 @@
 package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.migrate.MigrationReport.Omitted;
+import dev.quorate.migrate.member.MemberLog;
 import dev.quorate.migrate.member.V2Member;
-import dev.quorate.migrate.store.V2Node;
-import dev.quorate.migrate.store.V2Store;
+import dev.quorate.server.offline.ImportedStore;
 import dev.quorate.server.offline.MemberImport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +22,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The files that are read never change. Without {@link #target}, the new data takes the place of {@code member},
- * which is renamed to {@code member.v2}. Existing keys of the v3 API are kept. Not thread-safe.
+ * which is renamed to {@code member.v2}. Keys, leases, users and roles of the v3 API are kept. The result is compared
+ * with the source before it replaces it. Not thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class Migration {
-    private static final long NANOS_PER_MILLI = 1_000_000;
-
     private final Path source;
     private final Clock clock;
     private @Nullable Path log;
@@ -42,6 +36,7 @@ public final class Migration {
     private TtlMode ttl = TtlMode.KEEP;
     private Bytes prefix = Bytes.EMPTY;
     private boolean auth;
+    private boolean hidden;
 
     private Migration(Path source, Clock clock) {
         this.source = source;
@@ -136,30 +131,40 @@ public final class Migration {
         return this;
     }
 
+    /** Sets whether the nodes whose names begin with an underscore are migrated. {@code etcdctl migrate} omits them. */
+    public Migration hidden(boolean withHidden) {
+        hidden = withHidden;
+        return this;
+    }
+
     /**
      * Reads the member and writes the new data.
      *
      * @param progress receives the number of migrated keys periodically
      * @return the result
      * @throws dev.quorate.migrate.member.DamagedDataException if the data is incomplete
-     * @throws IllegalArgumentException if there is no member, if it runs, or if its version has no v2 data
+     * @throws IllegalArgumentException if there is no member, if it runs, if its version has no v2 data, or if v2 data
+     *     would replace v3 data
      * @throws IOException if the transformer fails
      */
     public MigrationReport run(LongConsumer progress) throws IOException {
-        V2Member member = read();
-        Path to = target == null ? source : target;
-        if (target != null && Files.exists(target.resolve("member"))) {
-            throw new IllegalArgumentException("data-dir " + target + " contains a member already");
-        }
+        return resultOfRun(progress).report();
+    }
+
+    /** Like {@link #run}, but also returns the counts of the comparison. */
+    public MigrationResult resultOfRun(LongConsumer progress) throws IOException {
+        MemberLog old = read();
+        V2Member member = old.member();
         try (MemberImport made =
-                MemberImport.create(to, storage, Math.max(1, member.store().index()))) {
-            Path database = source.resolve("member").resolve("snap").resolve("db");
-            long applied = Files.exists(database) ? made.copy(database) : 0;
-            MigrationReport report = convert(member, made, made::put, progress, applied);
-            MemberImport.requireStopped(logFolder()); // it may have been started meanwhile
-            made.finish(new MemberImport.Identity(
-                    member.memberId(), member.clusterId(), member.members(), member.removed()));
-            return report;
+                MemberImport.create(destination(), storage, old.end().index())) {
+            Conversion conversion = new Conversion(old, settings(), made.store(), clock, progress);
+            MemberImport.Identity identity = new MemberImport.Identity(
+                    member.memberId(), conversion.clusterId(), member.members(), member.removed());
+            return made.finish(identity, old.end(), content -> {
+                MigrationResult result = conversion.compare(content);
+                MemberImport.requireStopped(logFolder()); // it may have been started meanwhile
+                return result;
+            });
         }
     }
 
@@ -171,39 +176,44 @@ public final class Migration {
      * @throws IOException if the transformer fails
      */
     public MigrationReport dryRun(LongConsumer progress) throws IOException {
-        return convert(read(), null, key -> {}, progress, Long.MAX_VALUE);
+        return resultOfDryRun(progress).report();
+    }
+
+    /** Like {@link #dryRun}, but also returns the counts of the comparison. The new store is built in memory. */
+    public MigrationResult resultOfDryRun(LongConsumer progress) throws IOException {
+        MemberLog old = read();
+        try (ImportedStore store = ImportedStore.inMemory()) {
+            return new Conversion(old, settings(), store, clock, progress).compare(store.content());
+        }
     }
 
     /**
      * Returns whether the member already has the result of this migration. This holds for a member of Quorate, which
-     * keeps v2 keys in its v3 store, unless the settings ask for another directory or for other keys.
+     * keeps v2 keys in its v3 store, unless its old files hold v2 data of etcd, or the settings ask for another
+     * directory or for other keys.
      *
      * @return true if there is nothing to do; {@link #run} then refuses the member
      * @throws IllegalArgumentException if there is no member, or if it runs
      */
     public boolean isUnnecessary() {
         boolean keepsAll = target == null && transformer == null && prefix.isEmpty() && ttl != TtlMode.DROP;
-        return keepsAll && !hasV2Store();
+        V2Source found = new V2Source(source, logFolder());
+        return keepsAll && (found.isBeingReplaced() || found.lastSnapshotIndex() == 0);
     }
 
-    private V2Member read() {
-        if (!hasV2Store()) {
-            throw new IllegalArgumentException(
-                    "data-dir " + source + " has no v2 store: it was written by Quorate, or by etcd 3.6 or later");
+    private MemberLog read() {
+        V2Source found = new V2Source(source, logFolder());
+        found.requireStopped();
+        if (target != null && Files.exists(target.resolve("member"))) {
+            throw new IllegalArgumentException("data-dir " + target + " contains a member already");
         }
-        return V2Member.read(source.resolve("member").resolve("snap"), logFolder());
+        MemberImport.requirePossible(destination(), storage);
+        return found.read();
     }
 
-    private boolean hasV2Store() {
-        Path member = source.resolve("member");
-        if (!Files.isDirectory(member)) {
-            throw new IllegalArgumentException("data-dir " + source + " contains no member");
-        }
-        if (!Files.isDirectory(logFolder())) {
-            throw new IllegalArgumentException("wal-dir " + logFolder() + " does not exist");
-        }
-        MemberImport.requireStopped(logFolder());
-        return MemberImport.hasV2Store(source);
+    private Path destination() {
+        Path given = target;
+        return given == null ? source : given;
     }
 
     private Path logFolder() {
@@ -211,26 +221,7 @@ public final class Migration {
         return given == null ? source.resolve("member").resolve("wal") : given;
     }
 
-    private MigrationReport convert(
-            V2Member member, @Nullable MemberImport made, Consumer<KeyValue> keys, LongConsumer progress, long applied)
-            throws IOException {
-        VisibleNodes nodes = new VisibleNodes(prefix, ttl);
-        V2Node root = member.store().find(V2Store.KEYS);
-        if (root != null) {
-            nodes.add(root);
-        }
-        Transformer conversion = transformer;
-        if (conversion == null) {
-            Leases leases = new Leases(made, clock.wallMillis() * NANOS_PER_MILLI);
-            conversion = new DefaultTransformer(ttl == TtlMode.LEASE ? leases::grant : file -> 0);
-        }
-        long[] count = new long[1];
-        conversion.transform(nodes.selected(), key -> {
-            keys.accept(key);
-            progress.accept(++count[0]);
-        });
-        List<Omitted> omitted = new ArrayList<>(nodes.omitted());
-        omitted.addAll(new V2Users(member.store()).migrate(auth, made));
-        return new MigrationReport(count[0], member.store().index(), omitted, member.lastPutIndex() > applied);
+    private Conversion.Settings settings() {
+        return new Conversion.Settings(prefix, ttl, auth, hidden, transformer);
     }
 }

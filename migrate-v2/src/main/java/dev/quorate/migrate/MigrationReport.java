@@ -8,9 +8,9 @@ import org.apiguardian.api.API;
  * Result of a migration.
  *
  * @param keys number of migrated keys
- * @param index index of the v2 store; equal for all members of a cluster that have the same data
+ * @param index index of the v2 store
  * @param omitted v2 data that was not migrated, in the order in which it was found
- * @param mayLackPuts whether the log has later writes of the v3 API than the v3 store, because the member was killed
+ * @param mayLackPuts always false, since a migration applies the writes of the v3 API that are only in the log
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record MigrationReport(long keys, long index, List<Omitted> omitted, boolean mayLackPuts) {

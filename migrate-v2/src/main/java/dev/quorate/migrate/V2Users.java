@@ -12,33 +12,37 @@ import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
-import dev.quorate.server.offline.MemberImport;
+import dev.quorate.server.offline.ImportedStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Users and roles of the v2 API, which a v2 store has below {@code /2}. Both APIs hash passwords in the same way.
  *
  * <p>Source: etcd v3.4.45, {@code etcdserver/api/v2auth/auth.go}.
+ *
+ * @param userNames users of the v3 store; receives the migrated ones
+ * @param roleNames roles of the v3 store; receives the migrated ones
  */
-record V2Users(V2Store store) {
+record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String ROOT = "root";
 
     /** Migrates users and roles, or returns them as omitted. */
-    List<Omitted> migrate(boolean wanted, @Nullable MemberImport target) throws IOException {
+    List<Omitted> migrate(boolean wanted, ImportedStore target) throws IOException {
         List<Omitted> omitted = new ArrayList<>();
         List<V2Node> users = list("/2/users");
         for (V2Node user : users) {
             if (!wanted) {
                 omitted.add(new Omitted(Reason.USER, user.name()));
-            } else if (target != null) {
+            } else {
+                add("user", user.name(), userNames);
                 Map<String, List<String>> fields = fields(user.value());
                 TreeSet<String> roles = new TreeSet<>(fields.getOrDefault("roles", List.of()));
                 if (user.name().equals(ROOT)) {
@@ -51,20 +55,28 @@ record V2Users(V2Store store) {
         for (V2Node role : list("/2/roles")) {
             if (!wanted) {
                 omitted.add(new Omitted(Reason.ROLE, role.name()));
-            } else if (target != null) {
+            } else {
+                add("role", role.name(), roleNames);
                 target.role(role.name(), permissions(fields(role.value())));
             }
         }
-        if (wanted
-                && target != null
-                && users.stream().anyMatch(user -> user.name().equals(ROOT))) {
-            target.role(ROOT, List.of()); // needs no permissions
+        if (wanted && users.stream().anyMatch(user -> user.name().equals(ROOT))) {
+            if (roleNames.add(ROOT)) {
+                target.role(ROOT, List.of()); // needs no permissions
+            }
             V2Node enabled = store.find("/2/enabled");
             if (enabled != null && enabled.value().equals(Bytes.utf8("true"))) {
                 target.enableAuth();
             }
         }
         return omitted;
+    }
+
+    private static void add(String kind, String name, Set<String> names) {
+        if (!names.add(name)) {
+            throw new IllegalArgumentException("the " + kind + " \"" + name + "\" exists in the v2 and the v3 store:"
+                    + " delete one of them with etcd, or migrate without --with-auth");
+        }
     }
 
     private List<V2Node> list(String path) {

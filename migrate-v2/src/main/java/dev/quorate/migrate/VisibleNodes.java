@@ -16,6 +16,7 @@ import java.util.List;
 final class VisibleNodes {
     private final String prefix;
     private final TtlMode ttl;
+    private final boolean withHidden;
     private final List<V2Node> selected = new ArrayList<>();
     private final List<Omitted> omitted = new ArrayList<>();
 
@@ -24,8 +25,10 @@ final class VisibleNodes {
      *
      * @param prefix prefix of the keys to migrate, empty for all keys
      * @param ttl treatment of nodes with a TTL
+     * @param withHidden whether to select the nodes that a listing omits
      */
-    VisibleNodes(Bytes prefix, TtlMode ttl) {
+    VisibleNodes(Bytes prefix, TtlMode ttl, boolean withHidden) {
+        this.withHidden = withHidden;
         this.prefix = RawText.of(prefix);
         this.ttl = ttl;
     }
@@ -41,7 +44,7 @@ final class VisibleNodes {
             if (!wanted) {
                 continue;
             }
-            if (node.isHidden()) {
+            if (node.isHidden() && !withHidden) {
                 omit(Reason.HIDDEN, key);
                 continue;
             }

@@ -12,9 +12,12 @@ import dev.quorate.ctl.migrate.LiveMigration;
 import dev.quorate.ctl.text.Quoted;
 import dev.quorate.migrate.Migration;
 import dev.quorate.migrate.MigrationReport;
+import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
+import dev.quorate.migrate.MigrationResult;
 import dev.quorate.migrate.ProgramTransformer;
 import dev.quorate.migrate.TtlMode;
+import dev.quorate.server.boot.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +51,7 @@ final class V2MigrationCommand {
                                 "keys with a TTL: keep them without it, give them a lease, or drop them"),
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
                         Flag.bool("with-auth", "migrate users and roles of the v2 API, too"),
+                        Flag.bool("with-hidden", "migrate keys and directories whose names begin with _, too"),
                         Flag.strings("from", "", "client URLs of a running cluster with the v2 API"),
                         Flag.string("report", "", "file for the list of everything that is not migrated"),
                         Flag.bool("dry-run", "read and convert the data, but write nothing"))
@@ -66,24 +70,62 @@ final class V2MigrationCommand {
         if (dataDir.isEmpty()) {
             throw ExitException.badArguments("--data-dir or --from is required");
         }
+        refuseFlagsWithoutEffect(arguments);
         Migration migration = migration(arguments, console, Path.of(dataDir));
         Progress progress = new Progress(console, "migrate");
         Failures.report("", "", () -> {
             if (migration.isUnnecessary()) {
-                console.out().println("no v2 keys to migrate");
-                console.err().println("all keys of " + dataDir + " are in the v3 store already; nothing was changed");
+                explainUnnecessary(Path.of(dataDir), arguments, console);
                 return;
             }
-            MigrationReport report = arguments.bool("dry-run")
-                    ? migration.dryRun(keys -> progress.update(keys, 0))
-                    : migration.run(keys -> progress.update(keys, 0));
+            MigrationResult result = arguments.bool("dry-run")
+                    ? migration.resultOfDryRun(keys -> progress.update(keys, 0))
+                    : migration.resultOfRun(keys -> progress.update(keys, 0));
             progress.end();
-            console.out().println(report.keys() == 0 ? "no v2 keys to migrate" : "finished transforming keys");
-            if (!arguments.text("report").isEmpty()) {
-                write(report, Path.of(arguments.text("report")));
-            }
-            summarize(report, arguments, console);
+            console.out().println(result.report().keys() == 0 ? "no v2 keys to migrate" : "finished transforming keys");
+            summarize(result, arguments, console);
+            writeReport(result.report().omitted(), arguments);
         });
+    }
+
+    private static void refuseFlagsWithoutEffect(Arguments arguments) {
+        if (arguments.bool("no-ttl")
+                && arguments.isSet("ttl")
+                && !arguments.text("ttl").equals("drop")) {
+            throw ExitException.badArguments(
+                    "--no-ttl contradicts --ttl=" + arguments.text("ttl") + ": give one of them");
+        }
+        if (ttl(arguments) == TtlMode.LEASE && !arguments.text("transformer").isEmpty()) {
+            throw ExitException.badArguments("--ttl=lease has no effect with --transformer, whose keys get no leases");
+        }
+        if (!arguments.text("report").isEmpty()) { // it is written after the replacement
+            Path report = Path.of(arguments.text("report")).toAbsolutePath();
+            Path folder = report.resolveSibling(".");
+            boolean writable = Files.exists(report)
+                    ? Files.isWritable(report) && !Files.isDirectory(report)
+                    : Files.isDirectory(folder) && Files.isWritable(folder);
+            if (!writable) {
+                throw ExitException.badArguments("cannot write the file " + report + " of --report");
+            }
+        }
+    }
+
+    private static void explainUnnecessary(Path dataDir, Arguments arguments, Console console) throws IOException {
+        String storage = arguments.text("storage");
+        if (arguments.isSet("storage")
+                && !DataDir.storedEngine(dataDir).orElse(storage).equals(storage)) {
+            throw ExitException.badArguments("--storage has no effect, since there is nothing to migrate: run"
+                    + " \"quoratectl storage convert --data-dir=" + dataDir + " --to=" + storage + "\"");
+        }
+        console.out().println("no v2 keys to migrate");
+        Path kept = DataDir.keptMember(dataDir);
+        if (Files.exists(kept)) { // the report of that migration stays
+            console.err()
+                    .println(dataDir + " was migrated before, its old data is in " + kept + "; nothing was changed");
+        } else {
+            console.err().println("all keys of " + dataDir + " are in the v3 store already; nothing was changed");
+            writeReport(List.of(), arguments);
+        }
     }
 
     private static Migration migration(Arguments arguments, Console console, Path dataDir) {
@@ -91,7 +133,8 @@ final class V2MigrationCommand {
                 .storage(arguments.text("storage"))
                 .ttl(ttl(arguments))
                 .prefix(arguments.bytes("prefix"))
-                .auth(arguments.bool("with-auth"));
+                .auth(arguments.bool("with-auth"))
+                .hidden(arguments.bool("with-hidden"));
         if (!arguments.text("wal-dir").isEmpty()) {
             migration.walDir(Path.of(arguments.text("wal-dir")));
         }
@@ -130,19 +173,30 @@ final class V2MigrationCommand {
         };
     }
 
-    private static void write(MigrationReport report, Path file) throws IOException {
-        Files.write(
-                file,
-                report.omitted().stream()
-                        .map(each -> each.reason().text() + "\t" + each.name())
-                        .toList());
+    private static void writeReport(List<Omitted> omitted, Arguments arguments) throws IOException {
+        if (!arguments.text("report").isEmpty()) {
+            Files.write(
+                    Path.of(arguments.text("report")),
+                    omitted.stream()
+                            .map(each -> each.reason().text() + "\t" + each.name())
+                            .toList());
+        }
     }
 
     /** Prints the result on standard error, since standard output has only what etcdctl prints. */
-    private static void summarize(MigrationReport report, Arguments arguments, Console console) {
+    private static void summarize(MigrationResult result, Arguments arguments, Console console) {
+        MigrationReport report = result.report();
+        MigrationResult.Counts counts = result.counts();
         console.err()
                 .println((arguments.bool("dry-run") ? "would migrate " : "migrated ") + report.keys()
                         + " keys of a v2 store with index " + report.index());
+        console.err()
+                .println("compared with the source: " + counts.keys() + " keys (" + counts.v2Keys() + " of v2, "
+                        + counts.v3Keys() + " of v3), " + counts.leases() + " leases, " + counts.users() + " users, "
+                        + counts.roles() + " roles");
+        console.err()
+                .println("cluster " + Long.toHexString(result.clusterId()) + ", log index " + result.logIndex()
+                        + ", hash " + result.hash());
         List<String> omitted = new ArrayList<>();
         for (Reason reason : Reason.values()) {
             if (report.count(reason) > 0) {
@@ -152,10 +206,14 @@ final class V2MigrationCommand {
         if (!omitted.isEmpty()) {
             console.err().println("not migrated: " + String.join(", ", omitted) + " (--report lists them)");
         }
-        if (report.mayLackPuts()) {
+        if (report.count(Reason.HIDDEN) > 0) {
+            console.err().println("warning: hidden keys are only in the old data; --with-hidden migrates them");
+        }
+        if (result.unconfirmedEntries() > 0) {
             console.err()
-                    .println("warning: the member was killed, and its last writes of the v3 API may be missing;"
-                            + " start and stop it with etcd first");
+                    .println("warning: the cluster may not have accepted the last " + result.unconfirmedEntries()
+                            + " log entries of this member; if no other member prints the same log index, start this"
+                            + " member first, with just enough members for a majority");
         }
     }
 }

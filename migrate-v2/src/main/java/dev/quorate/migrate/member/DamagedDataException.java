@@ -8,7 +8,9 @@ import org.apiguardian.api.API;
 public final class DamagedDataException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    DamagedDataException(String message, Throwable cause) {
+    /** Creates the exception. The message names the damaged file. */
+    @API(status = API.Status.INTERNAL)
+    public DamagedDataException(String message, Throwable cause) {
         super(message, cause);
     }
 

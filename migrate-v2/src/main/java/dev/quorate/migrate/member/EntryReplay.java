@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,11 +26,17 @@ final class EntryReplay {
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/[0-9a-fA-F]{1,16}/attributes");
     private static final String VERSION = "/0/version";
 
+    /** Fields without an effect on the migrated data: id, range, header, login, queries of users, and downgrade. */
+    private static final Set<Integer> IGNORED = Set.of(1, 3, 100, 1012, 1013, 1102, 1106, 1107, 1202, 1302);
+
     private final V2Store store;
     private final Membership members;
+    private final Consumer<Entry> v3Commands;
     private long lastPutIndex;
 
-    EntryReplay(V2Store store, Membership members) {
+    /** The consumer receives the entries that may change keys, leases, alarms, users or roles of the v3 API. */
+    EntryReplay(V2Store store, Membership members, Consumer<Entry> v3Commands) {
+        this.v3Commands = v3Commands;
         this.store = store;
         this.members = members;
     }
@@ -42,47 +49,49 @@ final class EntryReplay {
     /**
      * Applies an entry.
      *
+     * @return whether it may have changed the data of the member
      * @throws dev.quorate.api.bytes.MalformedProtoException if it is malformed
      * @throws IllegalArgumentException if it contains an unknown request
      */
-    void apply(Entry entry) {
+    boolean apply(Entry entry) {
+        long before = store.index();
+        boolean v3 = false;
         switch (entry.type()) {
             case CONF_CHANGE -> members.apply(ConfChange.decode(entry.data()));
             case CONF_CHANGE_V2 -> throw new IllegalArgumentException("etcd does not write entries of this type");
-            case NORMAL -> {
-                if (!entry.data().isEmpty()) { // the first entry of a leader is empty
-                    applyRequest(entry);
-                }
-            }
+            case NORMAL -> v3 = !applyRequest(entry);
         }
+        if (v3) {
+            v3Commands.accept(entry);
+        }
+        return v3 || store.index() != before;
     }
 
-    private void applyRequest(Entry entry) {
+    /** Returns false if the entry is a command for the v3 store. The first entry of a leader is empty. */
+    private boolean applyRequest(Entry entry) {
         Bytes data = entry.data();
         ProtoReader reader = new ProtoReader(data);
         while (reader.next()) {
+            if (IGNORED.contains(reader.field())) {
+                reader.skip();
+                continue;
+            }
             switch (reader.field()) {
                 case 2 -> {
                     Bytes field = reader.bytes();
                     boolean whole = field.length() <= 6 && METHODS.contains(field.toUtf8());
                     apply(V2Request.decode(whole ? data : field));
-                    return;
                 }
-                case 4 -> {
-                    lastPutIndex = entry.index();
-                    return;
+                case 1300 -> store.advance(1); // etcd 3.5 also stores the cluster version in the v2 store
+                case 1301 -> publish(reader.message());
+                default -> {
+                    lastPutIndex = reader.field() == 4 ? entry.index() : lastPutIndex;
+                    return false;
                 }
-                case 1300 -> {
-                    store.advance(1); // etcd 3.5 also stores the cluster version in the v2 store
-                    return;
-                }
-                case 1301 -> {
-                    publish(reader.message());
-                    return;
-                }
-                default -> reader.skip();
             }
+            break;
         }
+        return true;
     }
 
     private void apply(V2Request request) {

@@ -3,11 +3,6 @@ package dev.quorate.migrate.member;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.migrate.store.V2Store;
-import dev.quorate.raft.log.Wal;
-import dev.quorate.raft.log.WalContent;
-import dev.quorate.raft.log.WalDamagedException;
-import dev.quorate.raft.spi.Entry;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,38 +44,6 @@ public record V2Member(
      * @throws UncheckedIOException if a file cannot be read
      */
     public static V2Member read(Path snapshots, Path log) {
-        SnapshotFiles files = new SnapshotFiles(snapshots);
-        try {
-            WalContent content = Wal.read(log, files::contains)
-                    .orElseThrow(() -> new IllegalArgumentException("there is no Raft log in " + log));
-            content.requireComplete();
-            return replay(content, files, log);
-        } catch (WalDamagedException e) {
-            throw new DamagedDataException(log + ": " + e.getMessage(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the snapshots in " + snapshots, e);
-        }
-    }
-
-    private static V2Member replay(WalContent content, SnapshotFiles files, Path log) throws IOException {
-        V2Store store = content.snapshot().index() == 0 ? new V2Store() : files.read(content.snapshot());
-        Membership members = new Membership(store);
-        EntryReplay replay = new EntryReplay(store, members);
-        for (Entry entry : content.entries()) {
-            try {
-                replay.apply(entry);
-            } catch (RuntimeException e) {
-                throw new DamagedDataException(
-                        log + ": entry " + entry.index() + " of the log cannot be applied: " + e.getMessage(), e);
-            }
-        }
-        return new V2Member(
-                content.memberId(),
-                content.clusterId(),
-                List.copyOf(members.members()),
-                members.removed().stream().sorted(Long::compareUnsigned).toList(),
-                store,
-                content.lastIndex(),
-                replay.lastPutIndex());
+        return MemberLog.read(snapshots, log, Long.MAX_VALUE).member();
     }
 }

@@ -6,36 +6,35 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.snapshot.SnapshotFile;
-import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
-import dev.quorate.schema.LeaseRecord;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.schema.RevisionKeys;
-import dev.quorate.schema.RoleRecord;
-import dev.quorate.schema.UserRecord;
 import dev.quorate.schema.V2StoreRecord;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
@@ -56,20 +55,27 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class MemberImport implements AutoCloseable {
-    private static final int BATCH_BYTES = 1 << 20;
     private static final long TERM = 1;
-    private static final List<Bucket> COPIED =
-            List.of(Buckets.KEY, Buckets.LEASE, Buckets.ALARM, Buckets.AUTH, Buckets.AUTH_USERS, Buckets.AUTH_ROLES);
-    private static final List<Bytes> COPIED_META =
-            List.of(Buckets.SCHEDULED_COMPACT_REVISION, Buckets.FINISHED_COMPACT_REVISION);
 
     private final Path data;
+    private final boolean dataExisted;
     private final Path aside;
     private final DataDir made;
-    private final StorageEngine engine;
+    private final StorageEngineProvider provider;
+    private final ImportedStore store;
     private final long index;
-    private final WriteBatch batch = new WriteBatch();
-    private boolean engineClosed;
+
+    /**
+     * End of the log of the new member.
+     *
+     * @param index index of the last entry that the data contains
+     * @param term term of that entry
+     * @param laterTerms terms of the entries after it, which are empty and not committed
+     * @param currentTerm last term that the member has seen
+     * @param vote member that it has voted for in that term; 0 for none
+     */
+    @API(status = API.Status.INTERNAL)
+    public record LogEnd(long index, long term, List<Long> laterTerms, long currentTerm, long vote) {}
 
     /**
      * Identity of the member.
@@ -89,11 +95,13 @@ public final class MemberImport implements AutoCloseable {
 
     private MemberImport(Path data, Path aside, StorageEngineProvider provider, long index) {
         this.data = data;
+        this.dataExisted = Files.exists(data);
         this.aside = aside;
+        this.provider = provider;
         this.index = index;
         this.made = DataDir.open(aside, null);
         try {
-            this.engine = provider.open(made.store(provider.name()), Buckets.ALL);
+            this.store = new ImportedStore(provider.open(made.store(provider.name()), Buckets.ALL));
         } catch (RuntimeException e) {
             made.close();
             throw e;
@@ -112,20 +120,31 @@ public final class MemberImport implements AutoCloseable {
      * @throws dev.quorate.server.boot.BootException if the directory cannot be written
      */
     public static MemberImport create(Path data, String storage, long index) {
-        StorageEngineProvider provider = StorageEngines.named(storage);
-        if (!provider.durable()) {
+        requirePossible(data, storage);
+        Path aside = DataDir.newMember(data);
+        if (Files.exists(aside)) { // left by a process that was killed
+            DataDir.open(aside, null).close(); // fails if another process writes there
+            Folders.delete(aside);
+        }
+        return new MemberImport(data, aside, StorageEngines.named(storage), index);
+    }
+
+    /** Makes the checks of {@link #create}, and changes no file. */
+    @API(status = API.Status.INTERNAL)
+    public static void requirePossible(Path data, String storage) {
+        if (!StorageEngines.named(storage).durable()) {
             throw new IllegalArgumentException("storage " + storage + " does not persist data: select another engine");
         }
         Path kept = DataDir.keptMember(data);
         if (Files.exists(kept) && Files.exists(data.resolve("member"))) {
             throw new IllegalArgumentException(kept + " exists: the member was migrated before");
         }
-        Path aside = DataDir.newMember(data);
-        if (Files.exists(aside)) { // left by a process that was killed
-            DataDir.open(aside, null).close(); // fails if another process writes there
-            Folders.delete(aside);
-        }
-        return new MemberImport(data, aside, provider, index);
+    }
+
+    /** Returns the new store. */
+    @API(status = API.Status.INTERNAL)
+    public ImportedStore store() {
+        return store;
     }
 
     /**
@@ -148,8 +167,8 @@ public final class MemberImport implements AutoCloseable {
     }
 
     /**
-     * Returns whether a data directory was written by etcd 3.5 or earlier. Later versions have no v2 keys, and Quorate
-     * keeps them in its v3 store.
+     * Returns whether the v3 store of a data directory is one that etcd 3.5 or earlier runs on. Other directories have
+     * v2 keys only in old files, if at all.
      *
      * @param data the data directory of a stopped member
      * @return false if it has a storage version, or another engine than that of etcd
@@ -177,9 +196,7 @@ public final class MemberImport implements AutoCloseable {
 
     private static boolean isFree(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return channel.tryLock(0, Long.MAX_VALUE, true) != null;
-        } catch (OverlappingFileLockException e) {
-            return false; // locked by a member in this JVM
+            return DurableFiles.tryLock(channel, true);
         }
     }
 
@@ -191,46 +208,7 @@ public final class MemberImport implements AutoCloseable {
      * @throws dev.quorate.api.snapshot.SnapshotException if the file is damaged
      */
     public long copy(Path database) {
-        long applied = 0;
-        try (SnapshotFile file = SnapshotFormats.find().open(database)) {
-            for (Bucket bucket : COPIED) {
-                if (file.buckets().contains(bucket.name())) {
-                    copy(file, bucket);
-                }
-            }
-            if (file.buckets().contains(Buckets.META.name())) {
-                try (Cursor rows = file.scan(Buckets.META.name())) {
-                    while (rows.next()) {
-                        if (COPIED_META.contains(rows.key())) {
-                            add(Buckets.META, rows.key(), rows.value());
-                        } else if (rows.key().equals(Buckets.CONSISTENT_INDEX)) {
-                            applied = Buckets.longValue(rows.value());
-                        }
-                    }
-                }
-            }
-        }
-        return applied;
-    }
-
-    private void copy(SnapshotFile file, Bucket bucket) {
-        try (Cursor rows = file.scan(bucket.name())) {
-            while (rows.next()) {
-                add(bucket, rows.key(), rows.value());
-            }
-        }
-    }
-
-    private void add(Bucket bucket, Bytes key, Bytes value) {
-        batch.put(bucket, key, value);
-        if (batch.sizeBytes() >= BATCH_BYTES) {
-            write();
-        }
-    }
-
-    private void write() {
-        engine.write(batch, index);
-        batch.clear();
+        return store.copy(database);
     }
 
     /**
@@ -239,7 +217,7 @@ public final class MemberImport implements AutoCloseable {
      * @param pair the key with its revisions
      */
     public void put(KeyValue pair) {
-        add(Buckets.KEY, RevisionKeys.of(pair.modRevision(), 0), pair.encode());
+        store.put(pair, 0);
     }
 
     /**
@@ -249,7 +227,7 @@ public final class MemberImport implements AutoCloseable {
      * @param ttlSeconds its TTL, which begins when a leader is elected
      */
     public void grant(long id, long ttlSeconds) {
-        add(Buckets.LEASE, LeaseRecord.key(id), new LeaseRecord(id, ttlSeconds, 0).encode());
+        store.grant(id, ttlSeconds);
     }
 
     /**
@@ -260,9 +238,7 @@ public final class MemberImport implements AutoCloseable {
      * @param roles names of the roles
      */
     public void user(String name, String passwordHash, List<String> roles) {
-        List<Bytes> granted = roles.stream().sorted().map(Bytes::utf8).toList();
-        UserRecord user = new UserRecord(Bytes.utf8(name), Bytes.utf8(passwordHash), granted, null);
-        add(Buckets.AUTH_USERS, user.name(), user.encode());
+        store.user(name, passwordHash, roles);
     }
 
     /**
@@ -272,13 +248,12 @@ public final class MemberImport implements AutoCloseable {
      * @param permissions permissions, sorted by first key
      */
     public void role(String name, List<Permission> permissions) {
-        add(Buckets.AUTH_ROLES, Bytes.utf8(name), new RoleRecord(Bytes.utf8(name), permissions).encode());
+        store.role(name, permissions);
     }
 
     /** Enables authentication. There must be a user {@code root} with the role {@code root}. */
     public void enableAuth() {
-        add(Buckets.AUTH, Buckets.AUTH_ENABLED, Bytes.wrap(new byte[] {1}));
-        add(Buckets.AUTH, Buckets.AUTH_REVISION, Buckets.longBytes(2));
+        store.enableAuth();
     }
 
     /**
@@ -289,24 +264,47 @@ public final class MemberImport implements AutoCloseable {
      * @throws dev.quorate.server.boot.BootException if a directory cannot be renamed
      */
     public void finish(Identity identity) {
+        write(identity, new LogEnd(index, TERM, List.of(), TERM, 0));
+        commit();
+    }
+
+    /**
+     * Like {@link #finish(Identity)}, but opens the new store again and has it checked before it replaces the old one.
+     *
+     * @param check throws if the content is wrong
+     * @return the result of the check
+     */
+    @API(status = API.Status.INTERNAL)
+    public <T> T finish(Identity identity, LogEnd end, Function<StoreContent, T> check) {
+        write(identity, end);
+        T outcome;
+        try (StorageEngine result = provider.openReadOnly(made.store(provider.name()), Buckets.ALL)) {
+            store.requireCopiedRows(result);
+            outcome = check.apply(StoreContent.of(result));
+        }
+        commit();
+        return outcome;
+    }
+
+    private void write(Identity identity, LogEnd end) {
         for (Member member : identity.members()) {
-            add(Buckets.MEMBERS, MemberRecords.key(member.id()), MemberRecords.encode(member));
+            store.add(Buckets.MEMBERS, MemberRecords.key(member.id()), MemberRecords.encode(member));
         }
         for (long id : identity.removed()) {
-            add(Buckets.MEMBERS_REMOVED, MemberRecords.key(id), MemberRecords.REMOVED);
+            store.add(Buckets.MEMBERS_REMOVED, MemberRecords.key(id), MemberRecords.REMOVED);
         }
         ConfState voters = ConfState.of(ids(identity, false), ids(identity, true));
-        add(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(index));
-        add(Buckets.META, Buckets.TERM, Buckets.longBytes(TERM));
-        add(
+        store.add(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(end.index()));
+        store.add(Buckets.META, Buckets.TERM, Buckets.longBytes(end.term()));
+        store.add(
                 Buckets.META,
                 Buckets.CONF_STATE,
                 ConfStateRecord.of(voters.voters(), voters.learners()).encode());
-        write();
-        engine.flush();
-        engineClosed = true;
-        engine.close();
-        writeLog(identity, voters);
+        store.finish(end.index());
+        writeLog(identity, voters, end);
+    }
+
+    private void commit() {
         made.close();
         DataDir.replaceMember(data);
     }
@@ -318,11 +316,16 @@ public final class MemberImport implements AutoCloseable {
                 .toList();
     }
 
-    private void writeLog(Identity identity, ConfState voters) {
+    private void writeLog(Identity identity, ConfState voters, LogEnd end) {
         Bytes membership = V2StoreRecord.encode(identity.members(), identity.removed(), "");
         WalOptions options = WalOptions.of(made.wal(), made.snap(), membership);
         try (Wal log = Wal.create(options, identity.memberId(), identity.clusterId())) {
-            log.install(new Snapshot(new SnapshotMark(index, TERM, voters), membership));
+            log.install(new Snapshot(new SnapshotMark(end.index(), end.term(), voters), membership));
+            List<Entry> later = new ArrayList<>();
+            for (long term : end.laterTerms()) {
+                later.add(new Entry(term, end.index() + 1 + later.size(), EntryType.NORMAL, Bytes.EMPTY));
+            }
+            log.append(later, new HardState(end.currentTerm(), end.vote(), end.index()));
         }
     }
 
@@ -330,14 +333,23 @@ public final class MemberImport implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (!engineClosed) {
-                engine.close();
-            }
+            store.close();
         } finally {
             made.close();
             if (Files.exists(data.resolve("member")) || !Files.exists(DataDir.keptMember(data))) {
                 Folders.delete(aside);
             }
+            if (!dataExisted) {
+                deleteIfEmpty(data);
+            }
+        }
+    }
+
+    private static void deleteIfEmpty(Path folder) {
+        try {
+            Files.deleteIfExists(folder);
+        } catch (IOException e) {
+            // it holds the new member
         }
     }
 }

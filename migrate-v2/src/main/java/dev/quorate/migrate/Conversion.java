@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.migrate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.storage.StorageException;
+import dev.quorate.migrate.MigrationReport.Omitted;
+import dev.quorate.migrate.member.MemberLog;
+import dev.quorate.migrate.store.V2Node;
+import dev.quorate.migrate.store.V2Store;
+import dev.quorate.server.offline.ImportedStore;
+import dev.quorate.server.offline.StoreContent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Fills a store with the v3 and the v2 data of one member, and compares the result with them. */
+final class Conversion {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final MemberLog log;
+    private final Settings settings;
+    private final NewKeys keys;
+    private final long v3Keys;
+    private final Set<Long> leases;
+    private final V2Users users;
+    private final List<Omitted> omitted = new ArrayList<>();
+
+    /** Settings that the result depends on. */
+    record Settings(
+            Bytes prefix,
+            TtlMode ttl,
+            boolean auth,
+            boolean hidden,
+            @Nullable Transformer transformer) {
+        /**
+         * Returns the id of the migrated cluster. The default settings keep it. Members with different settings get
+         * different ids, so that they refuse each other instead of serving different keys.
+         */
+        long clusterId(long before) {
+            if (prefix.isEmpty() && ttl == TtlMode.KEEP && !auth && !hidden && transformer == null) {
+                return before;
+            }
+            CRC32C sum = new CRC32C();
+            String options = ttl.name() + " " + auth + " " + hidden + " " + (transformer != null) + " ";
+            sum.update(options.getBytes(StandardCharsets.US_ASCII));
+            sum.update(ByteBuffer.wrap(prefix.toArray()));
+            return before ^ (sum.getValue() << 1 | 1);
+        }
+    }
+
+    /**
+     * Fills a store.
+     *
+     * @throws IllegalArgumentException if the v2 data would replace data of the v3 API
+     */
+    Conversion(MemberLog log, Settings settings, ImportedStore store, Clock clock, LongConsumer progress)
+            throws IOException {
+        this.log = log;
+        this.settings = settings;
+        store.apply(log.v3CommandsAfter(log.database().map(store::copy).orElse(0L)), clock);
+        StoreContent before = store.content();
+        v3Keys = before.keyCount();
+        leases = new HashSet<>(before.leases());
+        keys = new NewKeys(before);
+        V2Store v2 = log.member().store();
+        VisibleNodes nodes = new VisibleNodes(settings.prefix(), settings.ttl(), settings.hidden());
+        V2Node root = v2.find(V2Store.KEYS);
+        if (root != null) {
+            nodes.add(root);
+        }
+        Transformer transformer = settings.transformer();
+        if (transformer == null) {
+            Leases granted = new Leases(store, leases, clock.wallMillis() * NANOS_PER_MILLI);
+            transformer = new DefaultTransformer(settings.ttl() == TtlMode.LEASE ? granted::grant : file -> 0);
+        }
+        transformer.transform(nodes.selected(), key -> {
+            keys.add(key);
+            progress.accept(keys.count());
+        });
+        keys.writeTo(store, settings.transformer() != null);
+        omitted.addAll(nodes.omitted());
+        users = new V2Users(v2, new HashSet<>(before.users()), new HashSet<>(before.roles()));
+        omitted.addAll(users.migrate(settings.auth(), store));
+    }
+
+    long clusterId() {
+        return settings.clusterId(log.member().clusterId());
+    }
+
+    /**
+     * Compares a store with the source.
+     *
+     * @throws StorageException if they differ
+     */
+    MigrationResult compare(StoreContent result) {
+        long expected = v3Keys + keys.requireIn(result);
+        if (result.keyCount() != expected) {
+            throw mismatch("it has " + result.keyCount() + " keys instead of " + expected);
+        }
+        if (!result.leases().equals(leases)
+                || !result.users().equals(users.userNames())
+                || !result.roles().equals(users.roleNames())) {
+            throw mismatch("it has other leases, users or roles");
+        }
+        return new MigrationResult(
+                new MigrationReport(keys.count(), log.member().store().index(), omitted, false),
+                new MigrationResult.Counts(
+                        expected,
+                        keys.count(),
+                        v3Keys,
+                        leases.size(),
+                        result.users().size(),
+                        result.roles().size()),
+                clusterId(),
+                log.end().index(),
+                result.hash(),
+                log.unconfirmedEntries());
+    }
+
+    static StorageException mismatch(String difference) {
+        return new StorageException(
+                "the new store differs from its source: " + difference + "; the old data is unchanged", null);
+    }
+}

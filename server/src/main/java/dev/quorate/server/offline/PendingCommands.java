@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.offline;
+
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.schema.AuthCommand;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
+import dev.quorate.server.app.Environment;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.app.MemberSettings;
+import dev.quorate.server.app.Threads;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.transfer.ReceivedSnapshots;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Applies the commands that a stopped member has in its log but not in its store, as its next start would. */
+final class PendingCommands {
+    private static final int BATCH_ENTRIES = 100;
+
+    private PendingCommands() {}
+
+    /**
+     * Applies commands of the v3 API. The store then has the index of the last one as its mark.
+     *
+     * @throws IllegalArgumentException if a command cannot be applied with the result that it has in etcd
+     */
+    static void apply(StorageEngine engine, List<Entry> entries, Clock clock) {
+        entries.forEach(PendingCommands::requireApplicable);
+        FaultHandler faults = cause -> {
+            throw new IllegalStateException("failed to apply the log", cause);
+        };
+        MemberConfig unlimited = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
+        try (Threads threads = new Threads(faults);
+                ReceivedSnapshots none = ReceivedSnapshots.temporary(Path.of(""), null)) {
+            Member member = Member.restore(
+                    engine,
+                    none,
+                    new MemberSettings(0, 0, unlimited),
+                    new Environment(clock, Metrics.NONE, threads.timer(), threads.pools(), null, null, null, faults));
+            for (int from = 0; from < entries.size(); from += BATCH_ENTRIES) {
+                member.stateMachine().apply(entries.subList(from, Math.min(entries.size(), from + BATCH_ENTRIES)));
+                member.dispatchWatchEvents(); // releases the changes
+            }
+            member.stop();
+        }
+    }
+
+    private static void requireApplicable(Entry entry) {
+        Command<?> command = Commands.decode(entry.data()).command();
+        boolean plainPassword =
+                (command instanceof AuthCommand.UserAdd add && !add.password().isEmpty())
+                        || (command instanceof AuthCommand.UserChangePassword change
+                                && !change.password().isEmpty());
+        if (plainPassword || command instanceof Command.Unknown) {
+            throw new IllegalArgumentException("entry " + entry.index() + " of the log ("
+                    + (plainPassword ? "a password without a hash" : "an unknown command")
+                    + ") is not in the v3 store yet, and only etcd can apply it: start etcd, write any key with"
+                    + " \"etcdctl put\", and stop etcd");
+        }
+    }
+}
