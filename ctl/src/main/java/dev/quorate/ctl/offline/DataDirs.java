@@ -9,10 +9,13 @@ import dev.quorate.server.boot.BootException;
 import dev.quorate.server.offline.StoppedMember;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the data directory that a command line names. */
 final class DataDirs {
     static final Flag DATA_DIR = Flag.string("data-dir", "", "data directory of a stopped member");
+    static final Flag WAL_DIR =
+            Flag.string("wal-dir", "", "directory of its Raft log, if it is not in the data directory");
     static final Flag TIMEOUT =
             Flag.duration("timeout", "10s", "time to wait for a data directory that is in use; 0 for no limit");
 
@@ -25,17 +28,32 @@ final class DataDirs {
         return Failures.existing(arguments.text(DATA_DIR.name()));
     }
 
-    /** Opens the store. If the command has the flag {@code --timeout}, waits that long for the member to stop. */
+    /** Returns the directory of {@code --wal-dir}; null without the flag. */
+    static @Nullable Path walDir(Arguments arguments) {
+        String folder = arguments.text(WAL_DIR.name());
+        return folder.isEmpty() ? null : Path.of(folder);
+    }
+
+    private static StoppedMember open(Path folder, Arguments arguments) {
+        return arguments.bool("dry-run")
+                ? StoppedMember.openReadOnly(folder, walDir(arguments))
+                : StoppedMember.open(folder, walDir(arguments));
+    }
+
+    /**
+     * Opens the store, for reading only in a dry run. If the command has the flag {@code --timeout}, waits that long
+     * for the member to stop.
+     */
     static StoppedMember open(Arguments arguments, Console console) throws InterruptedIOException {
         Path folder = named(arguments);
         if (arguments.flag(TIMEOUT.name()) == null) {
-            return StoppedMember.open(folder);
+            return open(folder, arguments);
         }
         long nanos = arguments.nanos(TIMEOUT.name());
         Deadline deadline = nanos == 0 ? Deadline.none(console.timer()) : Deadline.after(console.timer(), nanos);
         while (true) {
             try {
-                return StoppedMember.open(folder);
+                return open(folder, arguments);
             } catch (BootException e) {
                 if (!e.isInUse() || deadline.hasPassed()) {
                     throw e;

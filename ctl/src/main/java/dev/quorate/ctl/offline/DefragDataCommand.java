@@ -14,7 +14,10 @@ final class DefragDataCommand {
 
     static Command create() {
         return new Command("defrag", "Defragments the storage of a stopped member")
-                .flags(DataDirs.DATA_DIR.mandatory(), Flag.bool("dry-run", "open the store and change nothing"))
+                .flags(
+                        DataDirs.DATA_DIR.mandatory(),
+                        DataDirs.WAL_DIR,
+                        Flag.bool("dry-run", "open the store and change nothing"))
                 .runs(DefragDataCommand::run);
     }
 

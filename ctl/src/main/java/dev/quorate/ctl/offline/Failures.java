@@ -8,6 +8,7 @@ import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.migrate.member.DamagedDataException;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.DataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,14 +36,26 @@ final class Failures {
                 | StorageException
                 | BootException
                 | UncheckedIOException e) {
-            throw new ExitException(ExitException.FAILED, before + e.getMessage() + after);
+            throw new ExitException(ExitException.FAILED, before + describe(e) + after);
         }
+    }
+
+    /** Returns the message of a failure, with the error of the operating system if the message lacks it. */
+    private static String describe(RuntimeException failure) {
+        String message = String.valueOf(failure.getMessage());
+        Throwable root = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            root = cause;
+        }
+        boolean ofDisk = failure instanceof StorageException || failure instanceof UncheckedIOException;
+        String reason = root.getMessage();
+        return ofDisk && reason != null && !message.contains(reason) ? message + ": " + reason : message;
     }
 
     /** Throws {@link IllegalArgumentException} if a data directory does not exist. */
     static Path existing(String dataDir) {
         Path folder = Path.of(dataDir);
-        if (!Files.exists(folder.resolve("member"))) {
+        if (!Files.exists(DataDir.member(folder))) {
             throw new IllegalArgumentException(
                     "stat " + folder.resolve("member").resolve("snap").resolve("db") + ": no such file or directory");
         }

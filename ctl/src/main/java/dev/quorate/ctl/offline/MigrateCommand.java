@@ -30,6 +30,7 @@ final class MigrateCommand {
                     """)
                 .flags(
                         DataDirs.DATA_DIR.mandatory(),
+                        DataDirs.WAL_DIR,
                         Flag.string("target-version", "", "version such as 3.6, at least 3.5")
                                 .mandatory(),
                         Flag.bool("force", "set the version even if it is refused"),

@@ -11,6 +11,7 @@ import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** {@code storage}: checks and converts the storage of stopped members. */
 final class StorageCommands {
@@ -20,16 +21,18 @@ final class StorageCommands {
         return new Command("storage <subcommand>", "Checks and converts the storage of stopped members")
                 .add(
                         new Command("check [data-dir]", "Verifies all checksums of a data directory")
-                                .flags(DataDirs.DATA_DIR)
+                                .flags(DataDirs.DATA_DIR, DataDirs.WAL_DIR)
                                 .runs(StorageCommands::check),
                         new Command("convert [data-dir]", "Changes the storage engine of a data directory")
                                 .description("""
                                     Changes the storage engine of a data directory of Quorate or etcd.
 
-                                    If the command is interrupted, the member starts with either the old or the new store.\
+                                    If the command is interrupted, the member starts with either the old or the new store.
+                                    Of two stores, the newer one is converted, and the other one is kept under a new name.\
                                     """)
                                 .flags(
                                         DataDirs.DATA_DIR,
+                                        DataDirs.WAL_DIR,
                                         Flag.string("from", "", "current engine; a store of another one is refused"),
                                         Flag.string("to", "", "new engine: rocksdb, h2 or bbolt")
                                                 .mandatory(),
@@ -48,34 +51,42 @@ final class StorageCommands {
 
     private static void check(Arguments arguments, Console console) throws IOException {
         Failures.report("", "", () -> {
-            try (StoppedMember member = StoppedMember.open(dataDir(arguments))) {
+            try (StoppedMember member = StoppedMember.openReadOnly(dataDir(arguments), DataDirs.walDir(arguments))) {
                 Progress progress = new Progress(console, "check");
                 long rows = member.check(bytes -> progress.update(bytes, 0));
                 progress.end();
-                console.out().println("no damage found in the log and in " + rows + " rows");
+                reportSound(console, rows);
             }
         });
     }
 
+    private static void reportSound(Console console, long rows) {
+        console.out().println("no damage found in the log and in " + rows + " rows");
+    }
+
     private static void convert(Arguments arguments, Console console) throws IOException {
         String engine = arguments.text("to");
-        String expected = arguments.text("from");
+        String from = arguments.text("from");
         Failures.report("", "", () -> {
             Path dataDir = dataDir(arguments);
-            String current = StoreConversion.check(dataDir, engine);
-            if (!expected.isEmpty() && !expected.equals(current)) {
-                throw new IllegalArgumentException(
-                        "data dir " + dataDir + " has a store of " + current + ", not of " + expected);
-            }
+            Path walDir = DataDirs.walDir(arguments);
+            String current = StoreConversion.check(dataDir, from, engine);
+            String change = dataDir + " from " + current + " to " + engine;
             if (arguments.bool("dry-run")) {
-                check(arguments, console);
-                console.out().println("would convert " + dataDir + " from " + current + " to " + engine);
+                Progress progress = new Progress(console, "check");
+                long rows = StoreConversion.dryRun(dataDir, walDir, from, engine, bytes -> progress.update(bytes, 0));
+                progress.end();
+                reportSound(console, rows);
+                console.out().println("would convert " + change);
                 return;
             }
             Progress progress = new Progress(console, "convert");
-            StoreConversion.run(dataDir, engine, bytes -> progress.update(bytes, 0));
+            List<Path> unused = StoreConversion.run(dataDir, walDir, from, engine, bytes -> progress.update(bytes, 0));
             progress.end();
-            console.out().println("converted " + dataDir + " from " + current + " to " + engine);
+            console.out().println("converted " + change);
+            for (Path store : unused) {
+                console.out().println("kept the unused store as " + store + "; delete it once the member runs well");
+            }
         });
     }
 }

@@ -92,10 +92,11 @@ class ConversionKillIT {
      * Kills the process at a random moment. Every second time this is when the new store replaces the old one, which
      * takes only a few milliseconds.
      */
-    private void kill(Process process, boolean whileReplacing, long millisMax, Random random)
+    private void kill(Process process, String engine, boolean whileReplacing, long millisMax, Random random)
             throws IOException, InterruptedException {
         if (whileReplacing) {
-            Path writing = work.resolve("data/member/converting.tmp");
+            Path writing = work.resolve(
+                    engine.equals("bbolt") ? "data/member/snap/converting.tmp/db" : "data/member/discard-" + engine);
             while (!Files.exists(writing) && !process.waitFor(1, TimeUnit.MILLISECONDS)) {}
             try (WatchService changes = writing.getFileSystem().newWatchService()) {
                 work.resolve("data/member").register(changes, StandardWatchEventKinds.ENTRY_DELETE);
@@ -134,13 +135,14 @@ class ConversionKillIT {
                     millisMax = Math.max(millisMax, (System.nanoTime() - start) / 1_000_000);
                     assertThat(engine()).isEqualTo(other);
                 } else {
-                    kill(process, round % 2 == 0, millisMax, random);
+                    kill(process, other, round % 2 == 0, millisMax, random);
                     outcomes.merge(engine().equals(old) ? "old" : "new", 1, Integer::sum);
                 }
                 HashKvResponse found = hash(engine());
                 assertThat(found.hash()).isEqualTo(expected.hash());
                 assertThat(found.hashRevision()).isEqualTo(expected.hashRevision());
-                assertThat(work.resolve("data/member/converting.tmp")).doesNotExist();
+                assertThat(work.resolve("data/member")).isDirectoryNotContaining("glob:**/discard-*");
+                assertThat(work.resolve("data/member/snap/converting.tmp")).doesNotExist();
             }
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(

@@ -1,101 +1,155 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import static dev.quorate.server.boot.StoreFolders.BBOLT;
+import static dev.quorate.server.boot.StoreFolders.DATABASE;
+
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * New store of a member that replaces its old one, whose engine differs.
  *
  * <pre>
- * DATA/member/converting.tmp/   the new store while it is written
- * DATA/member/converted-NAME/   the complete new store of the engine NAME
+ * DATA/member/discard-NAME          empty file: the store of the engine NAME does not count, and is to be deleted
+ * DATA/member/snap/converting.tmp/  a new store of bbolt while it is written, because etcd ignores that file
  * </pre>
  *
- * <p>The rename of the first directory to the second one is the commit point: before, the member starts with the old
- * store, and afterwards with the new one. The old store is deleted only then. If the process ends in between, the next
- * one that opens the data directory continues.
+ * <p>The new store is written on the file system of its final place, and reaches that place under {@code discard-NEW}.
+ * The rename of this file to {@code discard-OLD} is the commit point: before, the member starts with the old store, and
+ * afterwards with the new one. Only deletions follow, and the member starts even if they fail.
+ *
+ * <p>Earlier releases wrote the new store to {@code member/converting.tmp}, and committed it by a rename to
+ * {@code member/converted-NAME}. Both are still understood.
  */
 final class ConvertedStore {
+    private static final String DISCARD_PREFIX = "discard-";
     private static final String WRITING = "converting.tmp";
     private static final String COMPLETE_PREFIX = "converted-";
-    private static final String DATABASE = "db";
 
     private ConvertedStore() {}
 
-    /** Returns an empty directory for the new store. */
-    static Path create(Path member) throws IOException {
-        Path folder = member.resolve(WRITING);
-        DurableFiles.deleteTree(folder);
-        return Files.createDirectory(folder);
+    /** Returns the engines whose stores count. More than one is a conflict. Changes nothing. */
+    static List<String> engines(Path member) throws IOException {
+        Optional<String> converted = converted(member);
+        if (converted.isPresent()) {
+            return List.of(converted.get());
+        }
+        List<String> all = new ArrayList<>(StoreFolders.engines(member));
+        all.removeAll(StoreFolders.suffixes(member, DISCARD_PREFIX));
+        List<String> filled = new ArrayList<>();
+        for (String engine : all) {
+            if (!StoreFolders.isEmpty(member, engine)) {
+                filled.add(engine);
+            }
+        }
+        return filled.isEmpty() ? all.stream().limit(1).toList() : filled;
     }
 
-    /** Returns the engine of a complete new store that has not replaced the old one yet. */
-    static Optional<String> engine(Path member) throws IOException {
-        return complete(member).map(folder -> nameOf(folder).substring(COMPLETE_PREFIX.length()));
+    /** Returns the directory in which the store of an engine is now. Changes nothing. */
+    static Path folder(Path member, String engine) {
+        Path complete = member.resolve(COMPLETE_PREFIX + engine);
+        return Files.exists(engine.equals(BBOLT) ? complete.resolve(DATABASE) : complete)
+                ? complete
+                : StoreFolders.folder(member, engine);
     }
 
-    private static Optional<Path> complete(Path member) throws IOException {
-        try (Stream<Path> entries = Files.list(member)) {
-            return entries.filter(entry -> nameOf(entry).startsWith(COMPLETE_PREFIX))
-                    .findFirst();
+    private static Optional<String> converted(Path member) throws IOException {
+        return StoreFolders.suffixes(member, COMPLETE_PREFIX).stream().findFirst();
+    }
+
+    private static Path writing(Path member) {
+        return StoreFolders.folder(member, BBOLT).resolve(WRITING);
+    }
+
+    private static Path discard(Path member, String engine) {
+        return member.resolve(DISCARD_PREFIX + engine);
+    }
+
+    private static void markDiscarded(Path member, String engine) throws IOException {
+        DurableFiles.openPrivate(discard(member, engine), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                .close();
+        DurableFiles.syncDirectory(member);
+    }
+
+    /** Returns an empty directory for the new store. The member must have no store of this engine. */
+    static Path create(Path member, String engine) throws IOException {
+        cleanUp(member);
+        Path folder = writing(member);
+        if (!engine.equals(BBOLT)) {
+            markDiscarded(member, engine);
+            folder = StoreFolders.folder(member, engine);
+        }
+        DurableFiles.createPrivateDirectories(folder);
+        return folder;
+    }
+
+    /** Makes the new store the store of the member. It must be durable and closed. */
+    static void commit(Path member, String oldEngine, String newEngine) throws IOException {
+        if (newEngine.equals(BBOLT)) {
+            markDiscarded(member, BBOLT);
+            DurableFiles.replace(writing(member).resolve(DATABASE), StoreFolders.store(member, BBOLT));
+        } else {
+            DurableFiles.syncDirectory(StoreFolders.folder(member, newEngine));
+        }
+        DurableFiles.replace(discard(member, newEngine), discard(member, oldEngine));
+    }
+
+    /** Deletes the old store of a conversion that was committed, and the new store of one that was not. */
+    static void cleanUp(Path member) throws IOException {
+        DurableFiles.deleteTree(member.resolve(WRITING));
+        DurableFiles.deleteTree(writing(member));
+        for (String engine : StoreFolders.suffixes(member, DISCARD_PREFIX)) {
+            StoreFolders.delete(member, engine);
+            Files.delete(discard(member, engine));
+            DurableFiles.syncDirectory(member);
         }
     }
 
-    private static String nameOf(Path path) {
-        return String.valueOf(path.getFileName());
-    }
-
-    /** Makes the new store the store of the member. It must be closed. */
-    static void commit(Path member, String engine) throws IOException {
-        Files.move(member.resolve(WRITING), member.resolve(COMPLETE_PREFIX + engine), StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.syncDirectory(member);
-        install(member);
-    }
-
-    /**
-     * Replaces the old store by a complete new one, if there is one. Deletes the files of an interrupted conversion.
-     */
+    /** Moves a store that an earlier release has committed to its final place. */
     static void install(Path member) throws IOException {
-        DurableFiles.deleteTree(member.resolve(WRITING));
-        Optional<Path> complete = complete(member);
-        if (complete.isEmpty()) {
+        Optional<String> converted = converted(member);
+        if (converted.isEmpty()) {
             return;
         }
-        Path source = complete.get();
-        String engine = nameOf(source).substring(COMPLETE_PREFIX.length());
-        Path database = member.resolve("snap").resolve(DATABASE);
-        boolean bbolt = engine.equals(DataDir.BBOLT);
-        if (!bbolt) {
-            Files.deleteIfExists(database);
-        }
-        for (Path old : stores(member)) {
-            DurableFiles.deleteTree(old);
-        }
-        if (!bbolt) {
-            Files.move(source, member.resolve(DataDir.STORE_PREFIX + engine), StandardCopyOption.ATOMIC_MOVE);
-        } else {
-            Path made = source.resolve(DATABASE);
-            if (Files.exists(made)) { // otherwise an earlier process has moved it
-                Files.createDirectories(member.resolve("snap"));
-                Files.move(made, database, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-                DurableFiles.syncDirectory(member.resolve("snap"));
+        String engine = converted.get();
+        for (String old : StoreFolders.engines(member)) {
+            if (!old.equals(engine)) {
+                markDiscarded(member, old);
             }
-            DurableFiles.deleteTree(source);
         }
+        Path source = member.resolve(COMPLETE_PREFIX + engine);
+        if (!engine.equals(BBOLT)) {
+            DurableFiles.replace(source, StoreFolders.store(member, engine));
+            return;
+        }
+        if (Files.exists(source.resolve(DATABASE))) { // otherwise an earlier process has moved it
+            moveDatabase(member, source.resolve(DATABASE));
+        }
+        DurableFiles.deleteTree(source);
         DurableFiles.syncDirectory(member);
     }
 
-    private static List<Path> stores(Path member) throws IOException {
-        try (Stream<Path> entries = Files.list(member)) {
-            return entries.filter(entry -> nameOf(entry).startsWith(DataDir.STORE_PREFIX))
-                    .toList();
+    private static void moveDatabase(Path member, Path source) throws IOException {
+        Path target = StoreFolders.store(member, BBOLT);
+        DurableFiles.deleteTree(writing(member));
+        DurableFiles.createPrivateDirectories(writing(member));
+        try {
+            DurableFiles.replace(source, target);
+        } catch (AtomicMoveNotSupportedException e) { // snap is on another file system
+            Path copy = Files.copy(source, writing(member).resolve(DATABASE));
+            try (FileChannel file = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                file.force(true);
+            }
+            DurableFiles.replace(copy, target);
         }
     }
 }

@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Data directory of a member. The process holds locks on it and on the log directory.
@@ -25,24 +30,34 @@ import org.jspecify.annotations.Nullable;
  * DATA/member/snap/         Raft snapshots (membership), and the store of the engine bbolt, "db": as in etcd
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/LOCK          locked while a process runs on it
+ * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
 public final class DataDir implements AutoCloseable {
-    static final String STORE_PREFIX = "store-";
+    /** Name of the lock file in the directory of the log. */
+    public static final String LOG_LOCK = "lock.tmp";
 
-    /** The engine whose store is that of etcd, and is therefore in the same place. */
-    static final String BBOLT = "bbolt";
+    private static final Logger LOG = LoggerFactory.getLogger(DataDir.class);
+    private static final String LOCK = "LOCK";
 
     private final Path data;
     private final Path member;
     private final Path wal;
-    private final List<FileChannel> locks = new ArrayList<>(); // released when they are closed
+    private final Mode mode;
+    private final FileLocks locks = new FileLocks();
 
-    private DataDir(Path data, Path wal) {
+    private enum Mode {
+        CREATE,
+        WRITE,
+        READ
+    }
+
+    private DataDir(Path data, @Nullable Path separateWal, Mode mode) {
         this.data = data;
-        this.member = data.resolve("member");
-        this.wal = wal;
+        this.member = mode == Mode.READ ? member(data) : data.resolve("member");
+        this.wal = separateWal == null ? member.resolve("wal") : separateWal;
+        this.mode = mode;
     }
 
     /**
@@ -54,24 +69,67 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if it is in use or not writable
      */
     public static DataDir open(Path data, @Nullable Path separateWal) {
-        Path member = data.resolve("member");
-        DataDir dir = new DataDir(data, separateWal == null ? member.resolve("wal") : separateWal);
+        return new DataDir(data, separateWal, Mode.CREATE).acquire();
+    }
+
+    /** Locks a data directory like {@link #open}, for a command that changes the store. Creates no log directory. */
+    public static DataDir openExisting(Path data, @Nullable Path separateWal) {
+        return new DataDir(data, separateWal, Mode.WRITE).acquire();
+    }
+
+    /**
+     * Takes shared locks on a data directory, which need not exist. Creates and changes nothing, and so does not
+     * complete an interrupted command: {@link #wal} and {@link #store} return the places where the data is now.
+     *
+     * @throws BootException if it is in use or not readable
+     */
+    public static DataDir openReadOnly(Path data, @Nullable Path separateWal) {
+        return new DataDir(data, separateWal, Mode.READ).acquire();
+    }
+
+    private DataDir acquire() {
         try {
-            DurableFiles.createPrivateDirectories(data);
-            MemberReplacement.resume(data);
-            DurableFiles.createPrivateDirectories(member);
-            dir.lock(member.resolve("LOCK"), "data dir " + data + " is in use by another process");
-            DurableFiles.createPrivateDirectories(dir.wal);
-            DurableFiles.createPrivateDirectories(dir.snap());
-            dir.lockLog();
-            ConvertedStore.install(member);
-            return dir;
+            if (mode != Mode.READ) {
+                MemberReplacement.resume(data);
+                DurableFiles.createPrivateDirectories(member);
+            }
+            lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process");
+            if (mode == Mode.CREATE) {
+                DurableFiles.createPrivateDirectories(wal);
+                DurableFiles.createPrivateDirectories(snap());
+            }
+            lockLog();
+            if (mode != Mode.READ) {
+                ConvertedStore.install(member);
+                maybeCleanUp();
+            }
+            return this;
         } catch (IOException e) {
-            dir.close();
-            throw new BootException("cannot write to data dir " + data + ": " + e, e);
+            close();
+            String remedy = e instanceof AccessDeniedException
+                    ? ": run as the owner of the directory, and give all of its files to that user"
+                    : "";
+            String action = mode == Mode.READ ? "read" : "write to";
+            throw new BootException("cannot " + action + " data dir " + data + ": " + e + remedy, e);
         } catch (BootException e) {
-            dir.close();
+            close();
             throw e;
+        }
+    }
+
+    /** Deletes the files of interrupted commands. The member does not depend on that. */
+    private void maybeCleanUp() {
+        try {
+            ConvertedStore.cleanUp(member);
+            if (Files.exists(restoredMember(data).resolve("member"))) {
+                LOG.atWarn()
+                        .addKeyValue("path", restoredMember(data))
+                        .log("found an interrupted restore; the member does not have the data of its snapshot");
+            } else {
+                DurableFiles.deleteTree(restoredMember(data));
+            }
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).addKeyValue("path", data).log("failed to delete the files of an earlier command");
         }
     }
 
@@ -79,23 +137,57 @@ public final class DataDir implements AutoCloseable {
      * Locks the log directory, which two data directories may share by mistake. etcd locks its newest WAL file instead.
      */
     private void lockLog() throws IOException {
-        String problem = "the log in " + wal + " is in use by another process; each member needs a log of its own";
-        lock(wal.resolve("lock.tmp"), problem);
-        Optional<Path> newest;
-        try (Stream<Path> files = Files.list(wal)) {
-            newest = files.filter(file -> file.toString().endsWith(".wal")).max(Comparator.naturalOrder());
+        if (!Files.isDirectory(wal)) {
+            return;
         }
+        String problem = "the log in " + wal + " is in use by another process; each member needs a log of its own";
+        lock(locks, wal.resolve(LOG_LOCK), problem);
+        Optional<Path> newest = newestLogFile(wal);
         if (newest.isPresent()) {
-            lock(newest.get(), problem);
-            locks.remove(locks.size() - 1).close(); // the log takes its own locks on its files
+            try (FileLocks briefly = new FileLocks()) { // the log takes its own locks on its files
+                lock(briefly, newest.get(), problem);
+            }
         }
     }
 
-    private void lock(Path path, String problem) throws IOException {
-        FileChannel file = DurableFiles.openPrivate(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        locks.add(file);
-        if (!DurableFiles.tryLock(file, false)) {
-            throw BootException.inUse(problem + " (" + path + " is locked)");
+    private static Optional<Path> newestLogFile(Path wal) {
+        if (!Files.isDirectory(wal)) {
+            return Optional.empty();
+        }
+        try (Stream<Path> files = Files.list(wal)) {
+            return files.filter(file -> file.toString().endsWith(".wal")).max(Comparator.naturalOrder());
+        } catch (IOException e) {
+            throw new BootException("cannot list " + wal + ": " + e, e);
+        }
+    }
+
+    private void lock(FileLocks holder, Path file, String problem) throws IOException {
+        if (!holder.tryLock(file, mode == Mode.READ)) {
+            throw BootException.inUse(problem + " (" + file + " is locked)");
+        }
+    }
+
+    /** Returns whether {@link #wal} contains a log. */
+    public boolean hasLog() {
+        return newestLogFile(wal).isPresent();
+    }
+
+    /** Deletes the stores, the Raft snapshots and the log. Keeps the locks. */
+    public void clear() {
+        try {
+            for (String engine : StoreFolders.engines(member)) {
+                StoreFolders.delete(member, engine);
+            }
+            for (String name : StoreFolders.suffixes(snap(), "")) {
+                DurableFiles.deleteTree(snap().resolve(name));
+            }
+            for (String name : StoreFolders.suffixes(wal, "")) {
+                if (name.endsWith(".wal")) {
+                    Files.delete(wal.resolve(name));
+                }
+            }
+        } catch (IOException e) {
+            throw new BootException("cannot clear data dir " + data + ": " + e, e);
         }
     }
 
@@ -118,7 +210,7 @@ public final class DataDir implements AutoCloseable {
     }
 
     /**
-     * Returns the directory of a storage engine. Creates it if it does not exist.
+     * Returns the directory of a storage engine. After {@link #open}, creates it if it does not exist.
      *
      * @param engine name of the engine
      * @return the directory
@@ -126,28 +218,61 @@ public final class DataDir implements AutoCloseable {
      */
     public Path store(String engine) {
         checkEngine(data, engine);
-        if (engine.equals(BBOLT)) {
-            return snap();
-        }
-        Path folder = member.resolve(STORE_PREFIX + engine);
+        Path folder = storeOf(engine);
         try {
-            DurableFiles.createPrivateDirectories(folder);
+            if (mode == Mode.CREATE) {
+                DurableFiles.createPrivateDirectories(folder);
+            }
         } catch (IOException e) {
             throw new BootException("cannot make " + folder + ": " + e, e);
         }
         return folder;
     }
 
+    /** Returns the directory of one of the {@link #storedEngines}, even if there are several. */
+    public Path storeOf(String engine) {
+        return ConvertedStore.folder(member, engine);
+    }
+
     /**
-     * Returns the engine that has written a data directory.
+     * Returns the directory {@code member} of a data directory. It is elsewhere while {@link #replaceMember} has not
+     * finished.
+     */
+    public static Path member(Path data) {
+        return MemberReplacement.current(data);
+    }
+
+    /**
+     * Returns the engine that has written a data directory. Changes nothing.
      *
      * @param data the directory; need not exist
      * @return name of the engine, {@code bbolt} for a directory of etcd; empty if there is no store
      */
     public static Optional<String> storedEngine(Path data) {
-        resumeReplacement(data);
-        Path member = data.resolve("member");
-        return Files.isDirectory(member) ? engines(member).stream().findFirst() : Optional.empty();
+        return storedEngines(data).stream().findFirst();
+    }
+
+    /** Returns the engines that have a store. There are two if etcd was started on the directory of another engine. */
+    public static List<String> storedEngines(Path data) {
+        Path member = member(data);
+        try {
+            return Files.isDirectory(member) ? ConvertedStore.engines(member) : List.of();
+        } catch (IOException e) {
+            throw new BootException("cannot list " + member + ": " + e, e);
+        }
+    }
+
+    /**
+     * Reads the applied index of one of the {@link #storedEngines}. Changes nothing.
+     *
+     * @throws StorageException if the store is damaged or in use
+     * @throws BootException if the engine is not known
+     */
+    public static long appliedIndex(Path data, String engine) {
+        Path folder = ConvertedStore.folder(member(data), engine);
+        try (StorageEngine store = StorageEngines.named(engine).openReadOnly(folder, Buckets.ALL)) {
+            return StoreReplacement.storedIndex(store);
+        }
     }
 
     /**
@@ -156,18 +281,53 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if it was
      */
     static void checkEngine(Path data, String engine) {
-        resumeReplacement(data);
-        Path member = data.resolve("member");
-        if (!Files.isDirectory(member)) {
+        List<String> stored = storedEngines(data);
+        String convert = "\"quoratectl storage convert --data-dir=" + data + " --to=";
+        if (stored.size() > 1) {
+            throw new BootException("data dir " + data + " holds several stores, as after a start of etcd on it: "
+                    + stored.stream().map(name -> describe(data, name)).collect(Collectors.joining(" and "))
+                    + ". Run " + convert + "ENGINE\" with the engine to continue with, bbolt for etcd. That takes the"
+                    + " data of the newest store, and keeps the other one under a new name");
+        }
+        if (!stored.isEmpty() && !stored.contains(engine)) {
+            throw new BootException("data dir " + data + " holds a store of " + stored.get(0) + ", not of " + engine
+                    + ": start with --storage=" + stored.get(0) + ", or run " + convert + engine + "\"");
+        }
+    }
+
+    private static String describe(Path data, String engine) {
+        try {
+            return engine + " with applied index " + appliedIndex(data, engine);
+        } catch (StorageException | BootException e) {
+            return engine + " (" + e.getMessage() + ")";
+        }
+    }
+
+    /**
+     * Checks that no command has left a data directory without its member. The member would start without data.
+     *
+     * @throws BootException if one has
+     */
+    static void checkComplete(Path data) {
+        if (holdsMember(data)) {
             return;
         }
-        for (String other : engines(member)) {
-            if (!other.equals(engine)) {
-                throw new BootException("data dir " + data + " holds a store of " + other + ", not of " + engine
-                        + ": start with --storage=" + other + ", or run \"quoratectl storage convert --data-dir=" + data
-                        + " --to=" + engine + "\"");
-            }
+        if (Files.exists(restoredMember(data))) {
+            throw incomplete(restoredMember(data), "snapshot restore");
         }
+        if (Files.exists(newMember(data))) {
+            throw incomplete(newMember(data), "migrate");
+        }
+    }
+
+    private static BootException incomplete(Path folder, String command) {
+        return new BootException("\"quoratectl " + command + "\" has not finished to write " + folder
+                + ": run the command again, or delete that directory to start without data");
+    }
+
+    /** Returns the data directory, inside that of a member, to which a restore writes. It need not exist. */
+    public static Path restoredMember(Path data) {
+        return data.resolve("restoring.tmp");
     }
 
     /**
@@ -205,7 +365,8 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    private static void resumeReplacement(Path data) {
+    /** Completes a {@link #replaceMember} that was interrupted. */
+    static void resumeReplacement(Path data) {
         try {
             MemberReplacement.resume(data);
         } catch (IOException e) {
@@ -213,85 +374,68 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns an empty directory for a store that will replace the current one.
-     *
-     * @return the directory
-     */
-    public Path newStore() {
+    /** Returns an empty directory for a store that will replace the one of another engine. */
+    public Path newStore(String engine) {
         try {
-            return ConvertedStore.create(member);
+            return ConvertedStore.create(member, engine);
         } catch (IOException e) {
             throw new BootException("cannot write to " + member + ": " + e, e);
         }
     }
 
     /**
-     * Replaces the store by the one in {@link #newStore}. Both must be closed. If the process ends before this method
-     * returns, the directory holds either the old or the new store.
-     *
-     * @param engine engine of the new store
+     * Replaces the store by the one in {@link #newStore}, which must be closed. If the process ends before this method
+     * returns, the member starts with either the old or the new store.
      */
-    public void replaceStore(String engine) {
+    public void replaceStore(String oldEngine, String newEngine) {
         try {
-            ConvertedStore.commit(member, engine);
+            ConvertedStore.commit(member, oldEngine, newEngine);
         } catch (IOException e) {
             throw new BootException("cannot replace the store in " + member + ": " + e, e);
         }
     }
 
-    private static List<String> engines(Path member) {
-        List<String> names = new ArrayList<>();
+    /** Deletes the old store after {@link #replaceStore}, and the new one before. It must be closed. */
+    public void deleteDiscardedStore() {
         try {
-            Optional<String> converted = ConvertedStore.engine(member);
-            if (converted.isPresent()) {
-                return List.of(converted.get());
-            }
+            ConvertedStore.cleanUp(member);
         } catch (IOException e) {
-            throw new BootException("cannot list " + member + ": " + e, e);
+            throw new BootException(
+                    "the member starts with its store of " + storedEngine(data).orElse("") + ", but the other store in "
+                            + member + " cannot be deleted: " + e,
+                    e);
         }
-        if (Files.exists(member.resolve("snap").resolve("db"))) {
-            names.add(BBOLT);
-        }
-        try (Stream<Path> entries = Files.list(member)) {
-            entries.map(entry -> String.valueOf(entry.getFileName()))
-                    .filter(name -> name.startsWith(STORE_PREFIX))
-                    .map(name -> name.substring(STORE_PREFIX.length()))
-                    .sorted()
-                    .forEach(names::add);
+    }
+
+    /** Renames one of several stores, so that no member uses it, and returns its new path. */
+    public Path setStoreAside(String engine) {
+        try {
+            return StoreFolders.setAside(member, engine);
         } catch (IOException e) {
-            throw new BootException("cannot list " + member + ": " + e, e);
+            throw new BootException(
+                    "cannot rename " + StoreFolders.store(member, engine) + ": " + e
+                            + ": move its files out of the data dir, and run the command again",
+                    e);
         }
-        return names;
     }
 
     /** Returns whether a directory holds the data of a member, written by Quorate or etcd. */
     static boolean holdsMember(Path data) {
-        return Files.exists(data.resolve("member"));
+        return Files.exists(member(data));
     }
 
     /** Returns whether the configured log directory contains a log. */
     static boolean holdsLog(StorageConfig config) {
-        Path wal = config.walDir().orElse(config.dataDir().resolve("member").resolve("wal"));
-        if (!Files.isDirectory(wal)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(wal)) {
-            return files.anyMatch(file -> file.toString().endsWith(".wal"));
-        } catch (IOException e) {
-            throw new BootException("cannot list " + wal + ": " + e, e);
-        }
+        return newestLogFile(config.walDir().orElse(member(config.dataDir()).resolve("wal")))
+                .isPresent();
     }
 
     @Override
     public void close() {
-        for (FileChannel file : locks) {
-            try {
-                file.close();
-            } catch (IOException e) {
-                throw new BootException("cannot release " + member + ": " + e, e);
-            }
+        try {
+            locks.close();
+        } catch (IOException e) {
+            throw new BootException("cannot release " + member + ": " + e, e);
         }
-        locks.clear();
     }
 }

@@ -32,6 +32,13 @@ final class MemberReplacement {
         return data.resolve(KEPT);
     }
 
+    /** Returns the directory of the member: the new one if a replacement was interrupted. Changes nothing. */
+    static Path current(Path data) {
+        Path member = data.resolve(MEMBER);
+        Path made = writing(data).resolve(MEMBER);
+        return !Files.exists(member) && Files.exists(kept(data)) && Files.exists(made) ? made : member;
+    }
+
     /** Replaces the data. The new data must be durable and closed. */
     static void commit(Path data) throws IOException {
         Path member = data.resolve(MEMBER);

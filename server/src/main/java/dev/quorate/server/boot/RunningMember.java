@@ -171,6 +171,7 @@ public final class RunningMember implements AutoCloseable {
     public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
         RunningMember running = new RunningMember(config, metrics, discardV2Data);
         try {
+            DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
             running.boot();
             return running;
         } catch (StorageException

@@ -59,6 +59,7 @@ record StoredMember(
         StorageEngineProvider provider = StorageEngines.named(config.storage().engine());
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
+            DataDir.resumeReplacement(directory);
             StaleLog.check(config.storage());
             v2.checkIfForeign();
             DataDir.checkEngine(directory, provider.name());

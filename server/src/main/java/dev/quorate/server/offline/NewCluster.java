@@ -2,8 +2,10 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfState;
@@ -72,6 +74,20 @@ record NewCluster(long memberId, long clusterId, List<Member> members) {
         try (Wal log = Wal.create(options, memberId, clusterId)) {
             log.append(entries, new HardState(TERM, members.get(0).id(), lastIndex()));
             log.snapshot(new SnapshotMark(lastIndex(), TERM, ConfState.of(memberIds(), List.of())));
+        }
+    }
+
+    /** Reads the log of {@link #writeLog} back. Throws {@link StorageException} if it is incomplete. */
+    void verifyLog(DataDir dataDir) {
+        String problem = "the new log in " + dataDir.wal() + " is incomplete; check the disk";
+        try {
+            if (Wal.read(dataDir.wal())
+                    .filter(log -> log.memberId() == memberId && log.snapshot().index() == lastIndex())
+                    .isEmpty()) {
+                throw new StorageException(problem, null);
+            }
+        } catch (WalDamagedException e) {
+            throw new StorageException(problem, e);
         }
     }
 }

@@ -1,23 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
-import dev.quorate.files.DurableFiles;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +38,6 @@ import org.slf4j.LoggerFactory;
 @API(status = API.Status.EXPERIMENTAL)
 public final class SnapshotRestore {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestore.class);
-    private static final String ASIDE = "restoring.tmp";
 
     private final Path snapshot;
     private final Path dataDir;
@@ -173,7 +171,8 @@ public final class SnapshotRestore {
     }
 
     /**
-     * Creates the data directory. It is durable when this method returns.
+     * Creates the data directory. It is durable and verified when this method returns. If the process ends before, no
+     * member starts on the directory until the restore was run again.
      *
      * @throws IllegalArgumentException if a setting is invalid; no file was written then
      * @throws SnapshotException if the file is not a snapshot or is damaged, or if its hash is missing or wrong
@@ -182,11 +181,11 @@ public final class SnapshotRestore {
      */
     public void run() {
         NewCluster cluster = NewCluster.of(name, initialCluster, token);
-        StorageEngineProvider provider = StorageEngines.named(storage);
-        if (!provider.durable()) {
+        if (!StorageEngines.named(storage).durable()) {
             throw new IllegalArgumentException("storage " + storage + " does not persist data: select another engine");
         }
-        checkFolders();
+        RestoreFolders folders = new RestoreFolders(dataDir, walDir);
+        folders.check();
         LOG.atInfo()
                 .addKeyValue("path", snapshot)
                 .addKeyValue("data-dir", dataDir)
@@ -194,10 +193,11 @@ public final class SnapshotRestore {
         SnapshotFormat format = SnapshotFormats.find();
         try (SnapshotFile file = format.open(snapshot)) {
             checkHash(file);
+            Bytes bumped = StoreFiller.bumpedRevision(file, revisionBump);
             if (dryRun) {
                 return;
             }
-            restore(file, cluster, provider);
+            restore(file, cluster, bumped, folders);
         }
         LOG.atInfo()
                 .addKeyValue("path", snapshot)
@@ -205,25 +205,6 @@ public final class SnapshotRestore {
                 .addKeyValue("cluster-id", Long.toHexString(cluster.clusterId()))
                 .addKeyValue("local-member-id", Long.toHexString(cluster.memberId()))
                 .log("restored snapshot");
-    }
-
-    private void checkFolders() {
-        try {
-            if (Files.exists(dataDir)) {
-                try (Stream<Path> entries = Files.list(dataDir)) {
-                    if (entries.findAny().isPresent()) {
-                        throw new IllegalArgumentException(
-                                "data-dir \"" + dataDir + "\" not empty or could not be read");
-                    }
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("data-dir \"" + dataDir + "\" not empty or could not be read", e);
-        }
-        Path wal = walDir;
-        if (wal != null && Files.exists(wal)) {
-            throw new IllegalArgumentException("wal-dir \"" + wal + "\" exists");
-        }
     }
 
     private void checkHash(SnapshotFile file) {
@@ -236,22 +217,33 @@ public final class SnapshotRestore {
         file.verifyHash();
     }
 
-    private void restore(SnapshotFile file, NewCluster cluster, StorageEngineProvider provider) {
-        Path aside = dataDir.resolve(ASIDE);
+    private void restore(SnapshotFile file, NewCluster cluster, @Nullable Bytes bumped, RestoreFolders folders) {
+        StorageEngineProvider provider = StorageEngines.named(storage);
+        folders.check(); // again, because reading the snapshot takes time
+        boolean ours = true;
         try {
-            try (DataDir made = DataDir.open(aside, walDir)) {
-                try (StorageEngine engine = provider.open(made.store(provider.name()), Buckets.ALL)) {
-                    new StoreFiller(engine, cluster, progress).fill(file, revisionBump);
+            try (DataDir made = folders.begin()) {
+                try (StorageEngine engine = provider.open(made.store(storage), Buckets.ALL)) {
+                    new StoreFiller(engine, cluster, progress).fill(file, bumped);
                     engine.flush();
                 }
+                try (StorageEngine engine = provider.openReadOnly(made.store(storage), Buckets.ALL)) {
+                    StoreFiller.verify(engine, file, cluster, bumped);
+                }
                 cluster.writeLog(made);
+                cluster.verifyLog(made);
             }
-            DurableFiles.syncDirectory(aside.resolve("member"));
-            DurableFiles.replace(aside.resolve("member"), dataDir.resolve("member"));
+            Ownership.giveAllIfPermitted(dataDir, folders.wal());
+            folders.commit();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to data dir " + dataDir, e);
+        } catch (BootException e) {
+            ours = !e.isInUse(); // else another restore has begun at the same time
+            throw e;
         } finally {
-            Folders.delete(aside);
+            if (ours) {
+                folders.end();
+            }
         }
     }
 }

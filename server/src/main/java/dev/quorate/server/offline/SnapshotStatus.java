@@ -8,6 +8,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -30,10 +31,10 @@ public record SnapshotStatus(int hash, long revision, long totalKeys, long sizeB
      *
      * @param path the file: a snapshot, or the store {@code member/snap/db} of a stopped member
      * @return the status
-     * @throws SnapshotException if the file is damaged
+     * @throws SnapshotException if the file is damaged, or if it ends with a wrong hash
      */
     public static SnapshotStatus of(Path path) {
-        try (SnapshotFile file = SnapshotFormats.find().open(path)) {
+        try (SnapshotFile file = VerifiedSnapshots.open(SnapshotFormats.find(), path)) {
             return of(file);
         }
     }

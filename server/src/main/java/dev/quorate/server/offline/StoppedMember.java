@@ -3,10 +3,9 @@ package dev.quorate.server.offline;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
-import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
-import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -20,9 +19,9 @@ import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Store of a stopped member, in a data directory of Quorate or etcd. Holds the locks of the directory. Not thread-safe.
@@ -33,15 +32,21 @@ public final class StoppedMember implements AutoCloseable {
     private static final int V2_REQUEST_FIELD = 2;
 
     private final DataDir dataDir;
-    private final StorageEngine engine;
+    private final @Nullable Ownership owner; // null if the store is read-only
+    private final StorageEngineProvider provider;
+    private final Path folder;
+    private StorageEngine engine;
 
-    private StoppedMember(DataDir dataDir, StorageEngine engine) {
+    private StoppedMember(DataDir dataDir, @Nullable Ownership owner, String engineName, Path folder) {
         this.dataDir = dataDir;
-        this.engine = engine;
+        this.owner = owner;
+        this.provider = StorageEngines.named(engineName);
+        this.folder = folder;
+        this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : provider.open(folder, Buckets.ALL);
     }
 
     /**
-     * Opens the store.
+     * Opens the store for reading and writing.
      *
      * @param data the data directory
      * @return the store; the caller closes it
@@ -50,15 +55,76 @@ public final class StoppedMember implements AutoCloseable {
      * @throws StorageException if the store is damaged
      */
     public static StoppedMember open(Path data) {
-        String name = DataDir.storedEngine(data)
-                .orElseThrow(() -> new IllegalArgumentException("data dir " + data + " has no store"));
-        DataDir dataDir = DataDir.open(data, null);
+        return open(data, null);
+    }
+
+    /**
+     * Opens the store like {@link #open(Path)}. New files get the owner of the directory.
+     *
+     * @param walDir directory of the log; null if it is inside the data directory
+     * @throws IllegalArgumentException if the directory has no store, if {@code walDir} has no log, or if this process
+     *     cannot create files for the owner
+     */
+    public static StoppedMember open(Path data, @Nullable Path walDir) {
+        String name = engineOf(data);
+        requireStopped(data, walDir);
+        Ownership owner = Ownership.ofMember(data, walDir).require();
+        DataDir dataDir = null;
         try {
-            return new StoppedMember(dataDir, StorageEngines.named(name).open(dataDir.store(name), Buckets.ALL));
+            dataDir = DataDir.openExisting(data, walDir);
+            owner.keep(); // the lock files, in case the process is killed
+            return new StoppedMember(dataDir, owner, name, dataDir.store(name));
+        } catch (RuntimeException e) {
+            if (dataDir != null) {
+                dataDir.close();
+            }
+            owner.keep();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens the store for reading only. No file is created or changed, even if the member was killed.
+     * {@link #defragment} and {@link #setStorageVersion} throw {@link IllegalStateException}.
+     *
+     * @param walDir directory of the log; null if it is inside the data directory
+     * @throws IllegalArgumentException if the directory has no store, or if {@code walDir} has no log
+     * @throws dev.quorate.server.boot.BootException if it is in use
+     * @throws StorageException if the store is damaged
+     */
+    public static StoppedMember openReadOnly(Path data, @Nullable Path walDir) {
+        return openReadOnly(data, walDir, null);
+    }
+
+    /** Opens the store of an engine, which may be one of several, or with null the only store. */
+    static StoppedMember openReadOnly(Path data, @Nullable Path walDir, @Nullable String engine) {
+        String name = engine == null ? engineOf(data) : engine;
+        requireStopped(data, walDir);
+        DataDir dataDir = DataDir.openReadOnly(data, walDir);
+        try {
+            return new StoppedMember(dataDir, null, name, engine == null ? dataDir.store(name) : dataDir.storeOf(name));
         } catch (RuntimeException e) {
             dataDir.close();
             throw e;
         }
+    }
+
+    private static String engineOf(Path data) {
+        return DataDir.storedEngine(data)
+                .orElseThrow(() -> new IllegalArgumentException("data dir " + data + " has no store"));
+    }
+
+    /** Checks that no process uses the directories, and that a separate log exists. Changes nothing. */
+    static void requireStopped(Path data, @Nullable Path walDir) {
+        try (DataDir dataDir = DataDir.openReadOnly(data, walDir)) {
+            if (walDir != null && !dataDir.hasLog()) {
+                throw new IllegalArgumentException(noLog(walDir));
+            }
+        }
+    }
+
+    private static String noLog(Path wal) {
+        return "no log in " + wal + ": pass the --wal-dir of the member; if it has none, the log is lost";
     }
 
     /**
@@ -66,28 +132,19 @@ public final class StoppedMember implements AutoCloseable {
      *
      * @param progress receives the number of bytes read so far
      * @return number of rows
-     * @throws StorageException if the store or the log is damaged; the message names the file, and the offset in the
-     *     log
+     * @throws StorageException if the log is missing, or if the store or the log is damaged; the message names the
+     *     file, and the offset in the log
      */
     public long check(LongConsumer progress) {
-        readLog();
-        long count = 0;
-        long bytes = 0;
-        for (Bucket bucket : Buckets.ALL) {
-            try (Cursor rows = engine.scan(bucket, Bytes.EMPTY, null, false)) {
-                while (rows.next()) {
-                    bytes += rows.key().length() + rows.value().length();
-                    progress.accept(bytes);
-                    count++;
-                }
-            }
-        }
-        return count;
+        readLog(StoreReplacement.storedIndex(engine));
+        return RowDigest.of(engine, (bucket, key) -> true, progress).rows();
     }
 
-    private Optional<WalContent> readLog() {
+    /** Reads the log, and drops the entries before an index. */
+    private WalContent readLog(long applied) {
         try {
-            return Wal.read(dataDir.wal());
+            return Wal.read(dataDir.wal(), applied, 0)
+                    .orElseThrow(() -> new StorageException(noLog(dataDir.wal()), null));
         } catch (WalDamagedException e) {
             throw new StorageException(String.valueOf(e.getMessage()), e);
         }
@@ -101,8 +158,7 @@ public final class StoppedMember implements AutoCloseable {
      * @throws StorageException if the log is missing or damaged
      */
     public boolean hasUnknownCommands() {
-        WalContent log = readLog().orElseThrow(() -> new StorageException("no log in " + dataDir.wal(), null));
-        return log.entries().stream().anyMatch(StoppedMember::isUnknown);
+        return readLog(0).entries().stream().anyMatch(StoppedMember::isUnknown);
     }
 
     private static boolean isUnknown(Entry entry) {
@@ -115,10 +171,30 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    /** Releases the space of deleted rows. */
+    /**
+     * Releases the space of deleted rows.
+     *
+     * @throws StorageException if the store is damaged, or if it has other rows afterwards
+     */
     public void defragment() {
+        requireWritable();
+        RowDigest before = RowDigest.of(engine);
         engine.compact();
+        reopen();
+        before.requireEqual(RowDigest.of(engine), "the defragmented store");
+    }
+
+    private void requireWritable() {
+        if (owner == null) {
+            throw new IllegalStateException("the store in " + folder + " is open for reading only");
+        }
+    }
+
+    /** Makes the changes durable, so that the next reads see the files and not a cache. */
+    private void reopen() {
         engine.flush();
+        engine.close();
+        engine = provider.open(folder, Buckets.ALL);
     }
 
     /**
@@ -138,6 +214,7 @@ public final class StoppedMember implements AutoCloseable {
      * @param version the version; empty for the schema of etcd 3.5
      */
     public void setStorageVersion(String version) {
+        requireWritable();
         WriteBatch batch = new WriteBatch();
         if (version.isEmpty()) {
             batch.delete(Buckets.META, Buckets.STORAGE_VERSION);
@@ -145,15 +222,17 @@ public final class StoppedMember implements AutoCloseable {
             batch.put(Buckets.META, Buckets.STORAGE_VERSION, Bytes.utf8(version));
         }
         engine.write(batch, StoreReplacement.storedIndex(engine));
-        engine.flush();
+        reopen();
+        if (!storageVersion().equals(version)) {
+            throw new StorageException("the store in " + folder + " has lost its new version; check the disk", null);
+        }
     }
 
     @Override
     public void close() {
-        try {
+        try (dataDir;
+                owner) {
             engine.close();
-        } finally {
-            dataDir.close();
         }
     }
 }

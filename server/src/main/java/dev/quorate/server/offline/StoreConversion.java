@@ -5,17 +5,27 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
-/** Changes the storage engine of a stopped member. */
+/**
+ * Changes the storage engine of a stopped member.
+ *
+ * <p>A data directory has two stores if etcd was started on that of another engine. Both follow the same log. The one
+ * with the higher applied index is then the source, and the other one is kept under a new name.
+ */
 @API(status = API.Status.EXPERIMENTAL)
 public final class StoreConversion {
     private static final int BATCH_BYTES = 1 << 20;
@@ -34,14 +44,83 @@ public final class StoreConversion {
      * @throws dev.quorate.api.storage.StorageException if a store fails
      */
     public static void run(Path data, String engine, LongConsumer progress) {
-        String current = check(data, engine);
-        StorageEngineProvider provider = StorageEngines.named(engine);
-        try (DataDir dataDir = DataDir.open(data, null)) {
-            try (StorageEngine source = StorageEngines.named(current).open(dataDir.store(current), Buckets.ALL);
-                    StorageEngine target = provider.open(dataDir.newStore(), Buckets.ALL)) {
-                copy(source, target, progress);
+        run(data, null, "", engine, progress);
+    }
+
+    /**
+     * Converts like {@link #run(Path, String, LongConsumer)}. The new store is read back and compared before the old
+     * one is deleted. New files get the owner of the directory.
+     *
+     * @param walDir directory of the log, to be locked; null if it is inside the data directory
+     * @param from engine of the source; empty to find it
+     * @return new paths of the stores that were not the source
+     */
+    public static List<Path> run(Path data, @Nullable Path walDir, String from, String engine, LongConsumer progress) {
+        StoppedMember.requireStopped(data, walDir);
+        check(data, from, engine);
+        try (Ownership owner = Ownership.ofMember(data, walDir).require();
+                DataDir dataDir = DataDir.openExisting(data, walDir)) {
+            owner.keep(); // the lock files, in case the process is killed
+            String current = source(data, from, engine); // again, under the lock
+            List<Path> unused;
+            try (StorageEngine source =
+                    StorageEngines.named(current).openReadOnly(dataDir.storeOf(current), Buckets.ALL)) {
+                unused = setOthersAside(dataDir, DataDir.storedEngines(data), current, source);
+                if (!current.equals(engine)) {
+                    fill(dataDir, source, engine, owner, progress);
+                    dataDir.replaceStore(current, engine);
+                }
+            } catch (RuntimeException e) {
+                try {
+                    dataDir.deleteDiscardedStore();
+                } catch (BootException later) {
+                    e.addSuppressed(later);
+                }
+                throw e;
             }
-            dataDir.replaceStore(engine);
+            dataDir.deleteDiscardedStore();
+            return unused;
+        }
+    }
+
+    private static List<Path> setOthersAside(
+            DataDir dataDir, List<String> engines, String current, StorageEngine source) {
+        List<Path> unused = new ArrayList<>();
+        for (String other : engines) {
+            if (!other.equals(current)) {
+                RowDigest.of(source); // fails if the store that stays is damaged
+                unused.add(dataDir.setStoreAside(other));
+            }
+        }
+        return unused;
+    }
+
+    private static void fill(
+            DataDir dataDir, StorageEngine source, String engine, Ownership owner, LongConsumer progress) {
+        StorageEngineProvider provider = StorageEngines.named(engine);
+        Path folder = dataDir.newStore(engine);
+        owner.keep();
+        RowDigest copied;
+        try (StorageEngine target = provider.open(folder, Buckets.ALL)) {
+            copied = copy(source, target, progress);
+        }
+        try (StorageEngine result = provider.openReadOnly(folder, Buckets.ALL)) {
+            copied.requireEqual(RowDigest.of(result), "the new store");
+        }
+        owner.keep();
+    }
+
+    /**
+     * Verifies the log and the source of a conversion, and changes nothing.
+     *
+     * @param walDir directory of the log; null if it is inside the data directory
+     * @param from engine of the source; empty to find it
+     * @return number of rows
+     * @throws StorageException if the log is missing, or if the store or the log is damaged
+     */
+    public static long dryRun(Path data, @Nullable Path walDir, String from, String engine, LongConsumer progress) {
+        try (StoppedMember member = StoppedMember.openReadOnly(data, walDir, check(data, from, engine))) {
+            return member.check(progress);
         }
     }
 
@@ -55,25 +134,76 @@ public final class StoreConversion {
      * @throws dev.quorate.server.boot.BootException if the engine is not known
      */
     public static String check(Path data, String engine) {
-        String current = DataDir.storedEngine(data)
-                .orElseThrow(() -> new IllegalArgumentException("data dir " + data + " has no store"));
-        if (current.equals(engine)) {
+        return check(data, "", engine);
+    }
+
+    /**
+     * Checks the arguments like {@link #check(Path, String)}.
+     *
+     * @param from engine of the source; empty to find it. Required if another store cannot be read
+     * @throws IllegalArgumentException also if the source would have another engine than {@code from}
+     */
+    public static String check(Path data, String from, String engine) {
+        if (DataDir.storedEngines(data).size() > 1) {
+            StoppedMember.requireStopped(data, null); // their indexes are read
+        }
+        return source(data, from, engine);
+    }
+
+    private static String source(Path data, String from, String engine) {
+        List<String> stored = DataDir.storedEngines(data);
+        if (stored.isEmpty()) {
+            throw new IllegalArgumentException("data dir " + data + " has no store");
+        }
+        if (stored.equals(List.of(engine))) {
             throw new IllegalArgumentException("data dir " + data + " has a store of " + engine + " already");
         }
         if (!StorageEngines.named(engine).durable()) {
             throw new IllegalArgumentException("storage " + engine + " does not persist data: select another engine");
         }
-        return current;
+        if (!from.isEmpty() && !stored.contains(from)) {
+            throw new IllegalArgumentException(
+                    "data dir " + data + " has a store of " + String.join(" and ", stored) + ", not of " + from);
+        }
+        return stored.size() == 1 ? stored.get(0) : newest(data, stored, from, engine);
     }
 
-    private static void copy(StorageEngine source, StorageEngine target, LongConsumer progress) {
+    private static String newest(Path data, List<String> stored, String from, String engine) {
+        String preferred = from.isEmpty() ? engine : from;
+        String newest = preferred;
+        long highest = -1;
+        for (String name : stored) {
+            try {
+                long index = DataDir.appliedIndex(data, name);
+                if (index > highest || (index == highest && name.equals(preferred))) {
+                    newest = name;
+                    highest = index;
+                }
+            } catch (StorageException e) {
+                if (from.isEmpty() || from.equals(name)) {
+                    throw new StorageException(
+                            e.getMessage() + "; to continue with another store of " + data + ", name it with --from",
+                            e);
+                }
+            }
+        }
+        if (!from.isEmpty() && !from.equals(newest)) {
+            throw new IllegalArgumentException("the store of " + from + " in " + data + " is older than that of "
+                    + newest + ", which has applied index " + highest + ": omit --from");
+        }
+        return newest;
+    }
+
+    private static RowDigest copy(StorageEngine source, StorageEngine target, LongConsumer progress) {
         long mark = StoreReplacement.storedIndex(source);
         WriteBatch batch = new WriteBatch();
+        RowDigest digest = new RowDigest();
         long copied = 0;
         for (Bucket bucket : Buckets.ALL) {
             try (Cursor rows = source.scan(bucket, Bytes.EMPTY, null, false)) {
                 while (rows.next()) {
                     batch.put(bucket, rows.key(), rows.value());
+                    digest.add(bucket, rows.key(), rows.value());
                     if (batch.sizeBytes() >= BATCH_BYTES) {
                         copied += batch.sizeBytes();
                         target.write(batch, mark);
@@ -85,5 +215,6 @@ public final class StoreConversion {
         }
         target.write(batch, mark);
         target.flush();
+        return digest;
     }
 }

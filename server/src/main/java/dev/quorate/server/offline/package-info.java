@@ -5,8 +5,8 @@
  * <p>Starting points: {@link dev.quorate.server.offline.SnapshotRestore} for snapshots,
  * {@link dev.quorate.server.offline.StoppedMember} for data directories.
  *
- * <p>A restore writes to a temporary directory and renames it at the end. A data directory is therefore complete or
- * does not exist.
+ * <p>A command writes beside the old data, reads its result back, and commits it by one rename. Checks and dry runs
+ * open all files read-only.
  *
  * <p>Source: etcd v3.7.1, {@code etcdutl/snapshot/v3_snapshot.go}.
  */

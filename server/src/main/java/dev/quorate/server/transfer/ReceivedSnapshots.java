@@ -134,7 +134,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
     }
 
     /**
-     * Verifies every page, and that the content has the announced index. Otherwise entries would be skipped or applied
+     * Verifies the file, and that the content has the announced index. Otherwise entries would be skipped or applied
      * twice.
      */
     private void check(Path file, SnapshotMark mark) {
@@ -169,11 +169,11 @@ public final class ReceivedSnapshots implements AutoCloseable {
         if (known == null) {
             throw new SnapshotException("no snapshot format is on the class path: add quorate-storage-bbolt", null);
         }
-        return known.open(file);
+        return VerifiedSnapshots.open(known, file);
     }
 
     /**
-     * Opens a received snapshot. Verifies every page again.
+     * Opens a received snapshot. Verifies it again.
      *
      * @param index index of the snapshot
      * @return the snapshot; the caller closes it

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirTest {
@@ -60,5 +63,47 @@ class DataDirTest {
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("cannot write to data dir");
         DataDir.open(one, log).close();
+    }
+
+    /** Ends with the number of the given files that another process has locked. */
+    static final class LockCount {
+        private LockCount() {}
+
+        public static void main(String[] files) throws IOException {
+            int locked = 0;
+            for (String name : files) {
+                try (FileChannel file = FileChannel.open(Path.of(name), StandardOpenOption.WRITE)) {
+                    locked += file.tryLock() == null ? 1 : 0;
+                }
+            }
+            System.exit(locked);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void keepsItsLocksWhenThisJvmOpensTheDirectoryAgain() throws IOException, InterruptedException, URISyntaxException {
+        try (DataDir first = DataDir.open(one, log)) {
+            Path link = Files.createSymbolicLink(folder.resolve("link"), one);
+            for (Path data : List.of(one, link, other)) {
+                assertThatThrownBy(() -> DataDir.open(data, log)).hasMessageContaining("in use");
+                assertThatThrownBy(() -> DataDir.openReadOnly(data, log)).hasMessageContaining("in use");
+            }
+            Path classes = Path.of(LockCount.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            Process count = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            classes.toString(),
+                            LockCount.class.getName(),
+                            one.resolve("member/LOCK").toString(),
+                            first.wal().resolve(DataDir.LOG_LOCK).toString())
+                    .start();
+            assertThat(count.waitFor()).isEqualTo(2);
+        }
     }
 }

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.offline;
+
+import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.server.boot.DataDir;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories that a restore writes.
+ *
+ * <pre>
+ * DATA/restoring.tmp/member/   the new member while it is written
+ * DATA/restoring.tmp/wal-dir   path of a separate log directory; written before that directory is created
+ * </pre>
+ *
+ * <p>The rename of the member to {@code DATA/member} is the commit point. Until then, no member starts on the
+ * directory, and the next restore deletes the files of this one.
+ */
+final class RestoreFolders {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreFolders.class);
+    private static final String MEMBER = "member";
+
+    private final Path data;
+    private final Path aside;
+    private final Path walNote;
+    private final @Nullable Path wal;
+
+    RestoreFolders(Path data, @Nullable Path separateWal) {
+        this.data = data;
+        this.aside = DataDir.restoredMember(data);
+        this.walNote = aside.resolve("wal-dir");
+        boolean usual = separateWal == null
+                || absolute(separateWal).equals(absolute(data.resolve(MEMBER).resolve("wal")));
+        this.wal = usual ? null : separateWal;
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    /** Returns the directory of the log; null if it is in the usual place. */
+    @Nullable
+    Path wal() {
+        return wal;
+    }
+
+    /**
+     * Checks that the directories hold at most the files of a restore that has not finished. Changes nothing.
+     *
+     * @throws IllegalArgumentException if they hold other files
+     * @throws dev.quorate.server.boot.BootException if that restore still runs
+     */
+    void check() {
+        String notEmpty = "data-dir \"" + data + "\" not empty or could not be read"; // same text as etcd
+        Path log = wal;
+        if (log != null && absolute(log).startsWith(absolute(data.resolve(MEMBER)))) {
+            throw new IllegalArgumentException("wal-dir \"" + log + "\" is in " + data.resolve(MEMBER)
+                    + ", which the restore creates: choose another one");
+        }
+        try {
+            for (Path entry : entries(data)) {
+                boolean ofLog = log != null
+                        && (absolute(log).startsWith(absolute(entry))
+                                || absolute(log).equals(absolute(data)));
+                if (!entry.equals(aside) && !(ofLog && Files.exists(aside) && !entry.endsWith(MEMBER))) {
+                    throw new IllegalArgumentException(notEmpty);
+                }
+            }
+            DataDir.openReadOnly(aside, log).close();
+            if (log != null && Files.exists(log) && !isLeftOver(log)) {
+                throw new IllegalArgumentException("wal-dir \"" + log + "\" exists");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(notEmpty, e);
+        }
+    }
+
+    private static List<Path> entries(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.toList();
+        }
+    }
+
+    /** Returns whether a restore has created a log directory, and no member has used it. */
+    private boolean isLeftOver(Path log) throws IOException {
+        if (!Files.isDirectory(log)) {
+            return false;
+        }
+        if (!Files.exists(walNote)
+                || !Files.readString(walNote).equals(absolute(log).toString())) {
+            return entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK))); // earlier releases wrote no note
+        }
+        try {
+            return Wal.read(log)
+                    .map(content -> content.state().term() <= NewCluster.TERM)
+                    .orElse(true);
+        } catch (WalDamagedException e) {
+            return false;
+        }
+    }
+
+    /** Deletes the files of an earlier restore, and returns the locked directory of the new member. */
+    DataDir begin() throws IOException {
+        DurableFiles.createPrivateDirectories(aside);
+        Path log = wal;
+        if (log != null) {
+            DurableFiles.write(walNote, absolute(log).toString().getBytes(StandardCharsets.UTF_8));
+        }
+        DataDir made = DataDir.open(aside, log);
+        try {
+            made.clear();
+            return made;
+        } catch (RuntimeException e) {
+            made.close();
+            throw e;
+        }
+    }
+
+    /** Makes the new member that of the data directory. It must be durable and closed. */
+    void commit() throws IOException {
+        DurableFiles.syncDirectory(aside.resolve(MEMBER));
+        DurableFiles.replace(aside.resolve(MEMBER), data.resolve(MEMBER));
+    }
+
+    /** Deletes the temporary files, and the log of a restore that was not committed. */
+    void end() {
+        Path log = wal;
+        try {
+            if (log != null && !Files.exists(data.resolve(MEMBER))) {
+                deleteLog(log);
+            }
+            DurableFiles.deleteTree(aside); // last, because the next restore needs the note if the log stays
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).addKeyValue("path", aside).log("failed to delete the files of the restore");
+        }
+    }
+
+    private static void deleteLog(Path log) throws IOException {
+        if (!Files.isDirectory(log)) {
+            return;
+        }
+        for (Path file : entries(log)) {
+            if (Files.isRegularFile(file)
+                    && (file.toString().endsWith(".wal") || file.toString().endsWith(".tmp"))) {
+                Files.delete(file);
+            }
+        }
+        if (entries(log).isEmpty()) {
+            Files.delete(log);
+        }
+    }
+}
