@@ -6,11 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.ctl.Programs;
-import dev.quorate.ctl.io.Console;
-import dev.quorate.ctl.io.Output;
-import dev.quorate.ctl.io.Resources;
-import dev.quorate.ctl.io.Timer;
+import dev.quorate.dist.offline.CommandLines;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
@@ -18,16 +14,11 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoppedMember;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +28,8 @@ class OfflineCommandsTest {
     @TempDir
     Path work;
 
-    private long nanos;
     private Runnable onPause = () -> {};
+    private final CommandLines lines = new CommandLines(() -> onPause.run());
 
     private Path data() {
         return work.resolve("data");
@@ -58,54 +49,8 @@ class OfflineCommandsTest {
         }
     }
 
-    /** Returns the exit code and the output of a command line, in which DIR is the data directory. */
     private String run(String line) {
-        Timer timer = new Timer() {
-            @Override
-            public void pause(long duration) {
-                nanos += duration;
-                onPause.run();
-            }
-
-            @Override
-            public long monotonicNanos() {
-                return nanos;
-            }
-
-            @Override
-            public long wallMillis() {
-                return 0;
-            }
-        };
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        Console console = new Console(
-                InputStream.nullInputStream(),
-                new Output(text),
-                new Output(text),
-                Map.of(),
-                timer,
-                new AbsentUser(),
-                new Resources());
-        List<String> words = Stream.of(line.split(" "))
-                .map(word -> word.replace("DIR", data().toString()))
-                .toList();
-        int code = Programs.named(words.get(0)).run(words.subList(1, words.size()), console);
-        return code + " " + text.toString(StandardCharsets.UTF_8);
-    }
-
-    private static final class AbsentUser implements Console.User {
-        @Override
-        public String askPassword(Console console, String prompt) {
-            return "";
-        }
-
-        @Override
-        public boolean isAtTerminal() {
-            return false;
-        }
-
-        @Override
-        public void onEnd(Runnable action) {}
+        return lines.run(line, data());
     }
 
     private String storageVersion() {
@@ -156,7 +101,7 @@ class OfflineCommandsTest {
             assertThat(run("etcdutl defrag --data-dir DIR --timeout 3s"))
                     .startsWith("1 ")
                     .contains("in use");
-            assertThat(TimeUnit.NANOSECONDS.toSeconds(nanos)).isEqualTo(3);
+            assertThat(TimeUnit.NANOSECONDS.toSeconds(lines.pausedNanos())).isEqualTo(3);
             onPause = member::close;
             assertThat(run("etcdutl defrag --data-dir DIR")).startsWith("0 finished");
         }

@@ -36,6 +36,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -501,6 +502,10 @@ class SnapshotTransferTest {
             assertThatThrownBy(() -> target.machine.receiveSnapshot(
                             state.snapshot(), new ByteArrayInputStream(whole, 0, whole.length - 4096)))
                     .isInstanceOf(IOException.class);
+            byte[] wrongHash = Arrays.copyOf(whole, whole.length + 32);
+            assertThatThrownBy(
+                            () -> target.machine.receiveSnapshot(state.snapshot(), new ByteArrayInputStream(wrongHash)))
+                    .hasMessageContaining("expected sha256");
             Snapshot other = new Snapshot(new SnapshotMark(mark.index() + 1, 2, mark.confState()), Bytes.EMPTY);
             assertThatThrownBy(() -> target.machine.receiveSnapshot(other, new ByteArrayInputStream(whole)))
                     .isInstanceOf(IOException.class)
