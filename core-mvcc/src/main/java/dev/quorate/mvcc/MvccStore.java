@@ -182,6 +182,15 @@ public final class MvccStore {
      * @throws StoreReplacedException if a snapshot is being installed
      */
     public <T> T read(Function<ReadView, T> query) {
+        return readPublished(query);
+    }
+
+    /** Reads a page of a stream; see {@link RangeReader#range(RangeRequest, int)}. */
+    RangeResponse page(RangeRequest request, int bytesMax) {
+        return readPublished(view -> view.reader().range(request, bytesMax));
+    }
+
+    private <T> T readPublished(Function<? super PublishedView, T> query) {
         while (true) {
             PublishedView view = readableView();
             try {

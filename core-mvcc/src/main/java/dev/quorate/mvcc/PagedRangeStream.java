@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PagedRangeStream implements RangeStream {
     private static final int FIRST_KEYS_MAX = 10;
+    /** Unlike in etcd, a page also ends at this size: the limit is high when large values follow many small ones. */
+    private static final int PAGE_BYTES_MAX = 16 << 20;
 
     private final MvccStore store;
     private final RangeRequest request;
@@ -79,7 +81,8 @@ final class PagedRangeStream implements RangeStream {
 
     private RangeResponse read(long at) {
         KeyRange remaining = new KeyRange(from, request.range().end());
-        RangeResponse page = store.range(page(remaining, Math.min(pageKeysMax, keysMax - keys), at, SortTarget.KEY));
+        RangeResponse page =
+                store.page(page(remaining, Math.min(pageKeysMax, keysMax - keys), at, SortTarget.KEY), PAGE_BYTES_MAX);
         KeyValues kvs = page.kvs();
         if (kvs.isEmpty() || remaining.isSingle()) {
             return page;

@@ -53,6 +53,11 @@ final class RangeReader {
             @Nullable KeyValue record) {}
 
     RangeResponse range(RangeRequest request) {
+        return range(request, Integer.MAX_VALUE);
+    }
+
+    /** A response in key order and without filters ends, as at its limit, once it has reached a size. */
+    RangeResponse range(RangeRequest request, int bytesMax) {
         if (request.revision() > revision) {
             throw EtcdError.FUTURE_REV.exception();
         }
@@ -66,7 +71,7 @@ final class RangeReader {
         if (!isInKeyOrder(request) || hasFilters(request)) {
             return filteredRange(request, at);
         }
-        return rangeInKeyOrder(request, at);
+        return rangeInKeyOrder(request, at, bytesMax);
     }
 
     boolean exists(Bytes key) {
@@ -95,12 +100,12 @@ final class RangeReader {
     }
 
     /** The common case: returns keys in key order, and stops at the limit. */
-    private RangeResponse rangeInKeyOrder(RangeRequest request, long at) {
+    private RangeResponse rangeInKeyOrder(RangeRequest request, long at, int bytesMax) {
         long limit = request.limit() <= 0 ? Long.MAX_VALUE : request.limit();
         KeyValues.Builder kvs = new KeyValues.Builder();
         boolean[] more = new boolean[1];
         index.scan(request.range(), at, (key, offset, length, version) -> {
-            if (kvs.size() == limit) {
+            if (kvs.size() == limit || kvs.sizeBytes() >= bytesMax) {
                 more[0] = true;
                 return false;
             }

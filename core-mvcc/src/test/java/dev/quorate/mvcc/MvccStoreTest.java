@@ -323,6 +323,16 @@ class MvccStoreTest {
     }
 
     @Test
+    void streamLimitsPagesOfLargeValuesThatFollowSmallOnes() {
+        for (int i = 0; i < 110; i++) {
+            fixture.put(String.format(Locale.ROOT, "k%03d", i), i < 70 ? "v" : "v".repeat(1 << 20));
+        }
+        assertThat(pages(RangeRequest.of(ALL), 1 << 20))
+                .extracting(page -> page.kvs().size())
+                .containsExactly(10, 20, 40, 16, 16, 8);
+    }
+
+    @Test
     void streamRespectsLimitAndCountsAllKeys() {
         for (int i = 0; i < 30; i++) {
             fixture.put(String.format(Locale.ROOT, "k%03d", i), "v");
