@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -50,9 +52,7 @@ final class ConfigFile {
      * @throws IllegalArgumentException if the text is not YAML, or not a mapping
      */
     static Map<String, Object> parse(String text) {
-        LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
-        Iterator<Node> documents =
-                new Compose(settings).composeAllFromString(text).iterator();
+        Iterator<Node> documents = documents(text);
         if (!documents.hasNext()) {
             return Map.of();
         }
@@ -64,6 +64,54 @@ final class ConfigFile {
             return entries(mapping);
         }
         throw new IllegalArgumentException("not a list of keys and values");
+    }
+
+    private static Iterator<Node> documents(String text) {
+        LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
+        return new Compose(settings).composeAllFromString(text).iterator();
+    }
+
+    /**
+     * Locates the keys of a file that {@link #parse} has accepted.
+     *
+     * @param warnings receives each part of the file that has no effect: a repeated key, a further document
+     * @return line by key; a key in a section is {@code section.key}, and case is ignored
+     */
+    static Map<String, Integer> lines(String text, Consumer<String> warnings) {
+        Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Iterator<Node> documents = documents(text);
+        if (documents.hasNext()) {
+            locate("", documents.next(), lines, warnings);
+        }
+        boolean further = false;
+        try {
+            while (!further && documents.hasNext()) {
+                further = !documents.next().getTag().equals(Tag.NULL);
+            }
+        } catch (YamlEngineException e) { // etcd does not read that far
+            further = true;
+        }
+        if (further) {
+            warnings.accept("the configuration file has several YAML documents; only the first is read");
+        }
+        return lines;
+    }
+
+    private static void locate(String section, Node node, Map<String, Integer> lines, Consumer<String> warnings) {
+        for (NodeTuple entry : node instanceof MappingNode mapping ? mapping.getValue() : List.<NodeTuple>of()) {
+            String key = section + ((ScalarNode) entry.getKeyNode()).getValue();
+            int line = lineOf(entry.getKeyNode());
+            Integer earlier = lines.put(key, line);
+            if (earlier != null && !key.endsWith(MERGE)) {
+                warnings.accept(key + " is set twice in the configuration file (lines " + earlier + " and " + line
+                        + "); only one of the values is used");
+            }
+            locate(key + ".", entry.getValueNode(), lines, earlier == null ? warnings : ignored -> {});
+        }
+    }
+
+    private static int lineOf(Node node) {
+        return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
     }
 
     private static Map<String, Object> entries(MappingNode node) {
@@ -86,7 +134,14 @@ final class ConfigFile {
         return entries;
     }
 
+    private static void refuseCycle(Node node) {
+        if (node.isRecursive()) {
+            throw new IllegalArgumentException("line " + lineOf(node) + ": an anchor contains itself");
+        }
+    }
+
     private static void merge(Map<String, Object> target, Node source) {
+        refuseCycle(source);
         if (source instanceof MappingNode mapping) {
             target.putAll(entries(mapping));
         } else if (source instanceof SequenceNode sequence) {
@@ -99,6 +154,7 @@ final class ConfigFile {
     }
 
     private static @Nullable Object valueOf(Node node) {
+        refuseCycle(node);
         if (node instanceof MappingNode mapping) {
             return entries(mapping);
         }
@@ -138,8 +194,10 @@ final class ConfigFile {
     /**
      * Returns a value in the format of a flag. Types are those of etcd: numbers are not accepted as strings, durations
      * are nanoseconds.
+     *
+     * @param place position of the key, for the message
      */
-    static String textOf(Flag flag, Object value) {
+    static String textOf(Flag flag, Object value, String place) {
         String expected;
         switch (flag.type()) {
             case "bool" -> {
@@ -168,8 +226,13 @@ final class ConfigFile {
                 expected = "a string (in quotes if it looks like a number or a boolean)";
             }
         }
-        throw new Settings.InvalidException(
-                flag.yamlKey() + " in the configuration file must be " + expected + ", but is " + value);
+        boolean quoted = value instanceof String text
+                && !flag.type().equals("list")
+                && !new GoSchema().resolve(text, true).equals(Tag.STR)
+                && !text.isEmpty();
+        throw new Settings.InvalidException(flag.yamlKey() + " in the configuration file" + place + " must be "
+                + expected + ", but is " + (value instanceof String ? "the string \"" + value + "\"" : value)
+                + (quoted ? "; remove the quotes" : ""));
     }
 
     /** Types of scalars without quotes and without a tag. */

@@ -11,6 +11,7 @@ import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.KeepAlive;
 import dev.quorate.api.url.IpAddresses;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.files.UserText;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.config.AuthConfig;
 import dev.quorate.server.config.BackupConfig;
@@ -33,7 +34,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -79,6 +81,8 @@ final class Settings {
     private final Map<String, String> given;
     private final boolean fromFile;
     private final List<String> warnings = new ArrayList<>();
+    /** Line of each key of the configuration file. */
+    private final Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     private Settings(Flags flags, Map<String, String> given, boolean fromFile) {
         this.flags = flags;
@@ -136,9 +140,13 @@ final class Settings {
     private void addFile(Path file) {
         Map<String, Object> entries;
         try {
-            entries = ConfigFile.parse(Files.readString(file));
+            String text = UserText.readAll(file);
+            entries = ConfigFile.parse(text);
+            lines.putAll(ConfigFile.lines(text, warnings::add));
         } catch (NoSuchFileException e) {
             throw new InvalidException("open " + file + ": no such file or directory");
+        } catch (AccessDeniedException e) {
+            throw new InvalidException("open " + file + ": permission denied");
         } catch (IOException e) {
             throw new InvalidException("open " + file + ": " + e.getMessage());
         } catch (RuntimeException e) {
@@ -155,18 +163,24 @@ final class Settings {
                 addEntry(flag, value);
             } else if (SECURITY_SECTIONS.contains(
                     section.toLowerCase(Locale.ROOT).replace(".", ""))) {
-                throw new InvalidException("unknown key " + key + " in the configuration file");
+                throw new InvalidException("unknown key " + key + " in the configuration file" + place(key));
             } else if (value instanceof Map<?, ?> nested) {
                 addTree(key + ".", nested);
             } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
                 throw new InvalidException(key + " in the configuration file must be a section");
+            } else { // etcd ignores it, so files with keys of other versions must start
+                warnings.add("unknown key " + key + " in the configuration file" + place(key) + " is ignored");
             }
         });
     }
 
+    private String place(String key) {
+        return lines.containsKey(key) ? " (line " + lines.get(key) + ")" : "";
+    }
+
     private void addEntry(Flag flag, Object value) {
         String key = flag.yamlKey();
-        String text = ConfigFile.textOf(flag, value);
+        String text = ConfigFile.textOf(flag, value, place(key));
         if (flag.type().startsWith("choice ") || (flag.type().startsWith("enum ") && text.isEmpty())) {
             given.put(flag.name(), flag.fallback()); // as etcd, which ignores the first and completes the second
             return;

@@ -142,6 +142,38 @@ class SettingsTest {
         assertThat(settings.get("grpc-keepalive-min-time")).isEqualTo("7000000000ns");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsFilesAsWindowsSavesThem(String encoding, @TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("c"), "\ufeffname: café\r\npre-vote: no".getBytes(encoding));
+        Settings settings = of(Map.of("config-file", file.toString()), Map.of());
+        assertThat(List.of(settings.get("name"), settings.get("pre-vote"))).containsExactly("café", "false");
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @Test
+    void namesLineAndCauseOfAFaultInAFile(@TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("c"), "name: a\n# café\n\n\n".getBytes("windows-1252"));
+        assertThatThrownBy(() -> of(Map.of("config-file", file.toString()), Map.of()))
+                .hasMessageContaining("line 2: the byte 0xe9 is not valid UTF-8");
+        assertThatThrownBy(() -> ofFile(folder, "name: a\nquota-backend-bytes: \"4294967296\""))
+                .hasMessageEndingWith(
+                        "(line 2) must be an integer, but is the string \"4294967296\"; remove the quotes");
+        assertThatThrownBy(() -> ofFile(folder, "name: a\ncors: &a [*a]"))
+                .hasMessageEndingWith("line 2: an anchor contains itself");
+    }
+
+    @Test
+    void warnsOfPartsOfAFileThatEtcdIgnores(@TempDir Path folder) throws IOException {
+        assertThat(ofFile(folder, "name: a\ndata_dir: d\nname: b\n---\nname: c\n")
+                        .warnings())
+                .containsExactly(
+                        "name is set twice in the configuration file (lines 1 and 3); only one of the values is used",
+                        "the configuration file has several YAML documents; only the first is read",
+                        "unknown key data_dir in the configuration file (line 2) is ignored");
+        assertThat(ofFile(folder, "---\nname: a\n---\n").warnings()).isEmpty();
+    }
+
     @Test
     void reportsAMissingFile() {
         assertThatThrownBy(() -> of(Map.of("config-file", "/nonexistent.yaml"), Map.of()))
