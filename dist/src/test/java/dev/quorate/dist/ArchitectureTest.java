@@ -280,6 +280,7 @@ class ArchitectureTest {
                                 API,
                                 FILES,
                                 SLF4J,
+                                FILES,
                                 "dev.quorate.proxy..",
                                 "dev.quorate.server..",
                                 "ch.qos.logback..",
@@ -314,7 +315,10 @@ class ArchitectureTest {
                                 "javax.naming..",
                                 "org.jline.utils"),
                         80),
-                new Line(List.of("dev.quorate.ctl.browse"), List.of(API, "dev.quorate.ctl..", "org.snakeyaml.."), 8),
+                new Line(
+                        List.of("dev.quorate.ctl.browse"),
+                        List.of(API, FILES, "dev.quorate.ctl..", "com.fasterxml.jackson.core..", "org.snakeyaml.."),
+                        8),
                 new Line(List.of("dev.quorate.ctl.line"), List.of(API, "dev.quorate.ctl..", "picocli.."), 10),
                 new Line(List.of("dev.quorate.ctl.shell"), List.of(API, "dev.quorate.ctl..", "org.jline.."), 2),
                 new Line(

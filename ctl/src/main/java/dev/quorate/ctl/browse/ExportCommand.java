@@ -2,22 +2,34 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.print.Json;
 import dev.quorate.ctl.session.Session;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /** {@code export}: writes keys to standard output, as lines of JSON or as YAML. */
 final class ExportCommand {
     static final Flag FORMAT = Flag.string("format", "json", "json (one object per line) or yaml");
 
-    private ExportCommand() {}
+    private final Output out;
+    private final Json json;
+    private long written;
+    private long leased;
+
+    private ExportCommand(Output out) {
+        this.out = out;
+        this.json = new Json(out);
+    }
 
     static Command create() {
         return new Command("export [prefix]", "Writes keys and values to standard output, as JSON or YAML")
@@ -30,9 +42,12 @@ final class ExportCommand {
                     Bytes that are no text appear in Base64, as "key_base64" and "value_base64". With --format=yaml, the
                     output is a list, and such bytes are of the type !!binary.
 
-                    All keys are of the same revision. Leases are not part of the output.\
+                    All keys are of the same revision. Leases are not part of the output, so an imported key never expires.\
                     """)
-                .flags(FORMAT)
+                .flags(
+                        FORMAT,
+                        Flag.bool("array", "write one JSON array, so that 'import' detects each cut of the file"),
+                        Flag.bool("skip-leased", "omit keys that have a lease, such as those of locks"))
                 .runs(ExportCommand::run);
     }
 
@@ -40,23 +55,64 @@ final class ExportCommand {
         if (arguments.count() > 1) {
             throw ExitException.badArguments("export command needs at most one prefix");
         }
-        Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
-        Supplier<KvCalls> kv = Session.of(arguments, console).timedCalls();
-        Progress progress = new Progress(console, "export");
-        if (isYaml(arguments)) {
-            try (YamlWriter yaml = new YamlWriter(console.out())) {
-                Pages.read(kv, prefix, false, progress, yaml::write);
-            }
-            return;
+        boolean yaml = isYaml(arguments);
+        boolean array = arguments.bool("array");
+        if (yaml && array) {
+            throw ExitException.badArguments("`--array` needs `--format=json`");
         }
-        Json json = new Json(console.out());
-        Pages.read(kv, prefix, false, progress, each -> {
-            json.open("{");
-            write(json, "key", each.key());
-            write(json, "value", each.value());
-            json.close("}");
-            json.endLine();
+        ExportCommand export = new ExportCommand(console.out());
+        try {
+            if (yaml) {
+                try (YamlWriter writer = new YamlWriter(console.out())) {
+                    export.read(arguments, console, writer::write);
+                }
+            } else if (array) {
+                export.writeArray(arguments, console);
+            } else {
+                export.read(arguments, console, each -> export.object(each).endLine());
+            }
+        } catch (EtcdException | ExitException e) {
+            // A pipeline or a file loses the exit code. No parser accepts this line.
+            console.out().println((yaml ? "--- " : "") + "{\"" + Entry.FAILURE + "\": \"the export is incomplete\"");
+            throw e;
+        }
+        if (export.leased > 0) {
+            console.err()
+                    .println(
+                            arguments.bool("skip-leased")
+                                    ? "omitted " + export.leased + " keys that have a lease"
+                                    : "warning: " + export.leased + " exported keys have a lease, and will never expire"
+                                            + " after an import; --skip-leased omits them");
+        }
+    }
+
+    private void read(Arguments arguments, Console console, Consumer<KeyValue> writer) {
+        KeyRange range = KeyRange.prefix(arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0));
+        boolean skipLeased = arguments.bool("skip-leased");
+        Pages pages = new Pages(Session.of(arguments, console).timedCalls(), range, false);
+        pages.forEach(new Progress(console, "export"), each -> {
+            leased += each.lease() == 0 ? 0 : 1;
+            if (each.lease() == 0 || !skipLeased) {
+                writer.accept(each);
+                written++;
+            }
         });
+    }
+
+    private void writeArray(Arguments arguments, Console console) {
+        out.println("[");
+        read(arguments, console, each -> {
+            out.print(written == 0 ? " " : ",");
+            object(each).endLine();
+        });
+        out.println("]");
+    }
+
+    private Json object(KeyValue row) {
+        json.open("{");
+        write("key", row.key());
+        write("value", row.value());
+        return json.close("}");
     }
 
     /** Returns whether the flag {@link #FORMAT} selects YAML. */
@@ -68,7 +124,7 @@ final class ExportCommand {
         };
     }
 
-    private static void write(Json json, String name, Bytes bytes) {
+    private void write(String name, Bytes bytes) {
         String text = bytes.toUtf8();
         if (Bytes.utf8(text).equals(bytes)) {
             json.name(name).textValue(text);

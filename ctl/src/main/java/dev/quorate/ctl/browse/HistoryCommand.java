@@ -22,13 +22,23 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.session.Session;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code history}: prints the revisions of a key. */
 final class HistoryCommand {
-    /** Time to wait for events of a key that does not exist, since the last of them is not known. */
+    /** Time to wait for a further event of a key that does not exist, since the last of them is not known. */
     private static final long DELETED_NANOS = 1_000_000_000;
 
-    private HistoryCommand() {}
+    private final Client client;
+    private final Output out;
+    private Bytes previous = Bytes.EMPTY;
+    /** Whether an event must follow: the key exists, or the last event has not deleted it. */
+    private boolean pending;
+
+    private HistoryCommand(Client client, Output out) {
+        this.client = client;
+        this.out = out;
+    }
 
     static Command create() {
         return new Command("history <key>", "Prints each revision of a key that is not compacted")
@@ -48,46 +58,58 @@ final class HistoryCommand {
         Session session = Session.of(arguments, console);
         Client client = session.client();
         RangeResponse current = new KvCalls(client.within(session.commandDeadline())).range(RangeRequest.of(key));
-        boolean exists = !current.kvs().isEmpty();
-        long last = exists ? current.kvs().get(0).modRevision() : Long.MAX_VALUE;
-        Client limited = exists ? client : client.within(Deadline.after(console.timer(), DELETED_NANOS));
-        try {
-            print(limited, key, last, console.out());
-        } catch (EtcdException e) {
-            if (!e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED) || exists) {
-                throw e;
-            }
-        }
+        new HistoryCommand(client, console.out()).print(key, current);
     }
 
-    private static void print(Client client, Bytes key, long last, Output out) {
-        Bytes previous = Bytes.EMPTY;
+    /** Prints the events up to the revision of a response. */
+    private void print(Bytes key, RangeResponse current) {
+        boolean exists = !current.kvs().isEmpty();
+        long last =
+                exists ? current.kvs().get(0).modRevision() : current.header().revision();
+        pending = exists;
         long first = 1;
-        while (true) {
-            Watcher watcher = new Watcher(
-                    client, WatchCreateRequest.of(KeyRange.single(key)).from(first), false);
-            WatchResponse response = watcher.next();
-            while (!response.canceled()) {
-                for (Event event : response.events()) {
-                    print(event, previous, out);
-                    previous = event.type() == EventType.DELETE
-                            ? Bytes.EMPTY
-                            : event.kv().value().compact();
-                    if (event.kv().modRevision() >= last) {
-                        watcher.close();
-                        return;
+        while (first <= last) {
+            try (Watcher watcher = new Watcher(
+                    client, WatchCreateRequest.of(KeyRange.single(key)).from(first), false)) {
+                WatchResponse response = next(watcher);
+                for (; response != null && !response.canceled(); response = next(watcher)) {
+                    for (Event event : response.events()) {
+                        if (event.kv().modRevision() <= last) {
+                            print(event);
+                            pending = exists || event.type() != EventType.DELETE;
+                        }
+                        if (event.kv().modRevision() >= last) {
+                            return;
+                        }
                     }
                 }
-                response = watcher.next();
+                if (response == null) {
+                    return;
+                } else if (response.compactRevision() < first) {
+                    throw new ExitException(ExitException.FAILED, "watch was canceled: " + response.cancelReason());
+                }
+                first = response.compactRevision() + (response.compactRevision() == first ? 1 : 0);
+                pending = exists;
             }
-            if (response.compactRevision() < first) {
-                throw new ExitException(ExitException.FAILED, "watch was canceled: " + response.cancelReason());
-            }
-            first = response.compactRevision() + (response.compactRevision() == first ? 1 : 0);
+        }
+        if (exists) { // a compaction keeps the current value, but no watch returns it
+            print(new Event(EventType.PUT, current.kvs().get(0), null));
         }
     }
 
-    private static void print(Event event, Bytes previous, Output out) {
+    /** Returns null if no event must follow and none arrives. */
+    private @Nullable WatchResponse next(Watcher watcher) {
+        try {
+            return pending ? watcher.next() : watcher.next(Deadline.after(client.timer(), DELETED_NANOS));
+        } catch (EtcdException e) {
+            if (pending || !e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private void print(Event event) {
         String version = event.type() == EventType.DELETE
                 ? ""
                 : ", version " + event.kv().version();
@@ -109,5 +131,6 @@ final class HistoryCommand {
         }
         before.subList(start, before.size() - end).forEach(line -> out.println("  - " + line));
         after.subList(start, after.size() - end).forEach(line -> out.println("  + " + line));
+        previous = value.compact();
     }
 }

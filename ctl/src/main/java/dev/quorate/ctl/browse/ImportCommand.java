@@ -2,11 +2,12 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.KvCalls;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
@@ -14,107 +15,184 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.files.UserText;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** {@code import}: stores the keys of standard input. */
+/** {@code import}: checks all of standard input, and then stores its keys in transactions. */
 final class ImportCommand {
     private static final int OPERATIONS_MAX = 128;
     private static final int BYTES_MAX = 1 << 20;
+    private static final int MEMORY_BYTES_MAX = 16 << 20;
+    /** Upper bound of the tags and lengths that a request adds to a key and its value. */
+    private static final int OPERATION_BYTES = 20;
 
-    private final Supplier<KvCalls> kv;
-    private final boolean dryRun;
-    private final List<RequestOp> batch = new ArrayList<>();
+    private static final String UNCHANGED = "; nothing was imported";
+
+    private final Console console;
+    private final int requestBytesMax;
+    private final Consumer<List<PutRequest>> checked;
     private final Set<Bytes> keys = new HashSet<>();
-    private final Progress progress;
-    private int batchBytes;
+    private Batch batch = new Batch(1);
+    private Batch largest = batch;
+    private Batch longest = batch;
+    private long batchCount;
     private long count;
+    private long stored;
 
-    private ImportCommand(Supplier<KvCalls> kv, boolean dryRun, Progress progress) {
-        this.kv = kv;
-        this.dryRun = dryRun;
-        this.progress = progress;
+    /** Keys of one transaction, from a line of the input on. */
+    private static final class Batch {
+        private final long line;
+        private final List<PutRequest> puts = new ArrayList<>();
+        private long bytes;
+
+        Batch(long line) {
+            this.line = line;
+        }
+    }
+
+    private ImportCommand(Console console, int requestBytesMax, Consumer<List<PutRequest>> checked) {
+        this.console = console;
+        this.requestBytesMax = requestBytesMax;
+        this.checked = checked;
     }
 
     static Command create() {
         return new Command("import", "Stores the keys and values of standard input, as 'export' writes them")
+                .description("""
+                    Stores the keys and values of standard input, as 'export' writes them. JSON may also be an array,
+                    and objects may have several lines. The encoding is UTF-8, UTF-16 or UTF-32.
+
+                    The whole input is checked before the first key is stored. A large input needs room in $TMPDIR.\
+                    """)
                 .flags(ExportCommand.FORMAT, Flag.bool("dry-run", "check the input and change nothing"))
                 .runs(ImportCommand::run);
     }
 
-    private static void run(Arguments arguments, Console console) {
+    private static void run(Arguments arguments, Console console) throws IOException {
         if (arguments.count() != 0) {
             throw ExitException.badArguments("import command accepts no arguments");
         }
         boolean yaml = ExportCommand.isYaml(arguments);
         boolean dryRun = arguments.bool("dry-run");
-        ImportCommand target =
-                new ImportCommand(Session.of(arguments, console).timedCalls(), dryRun, new Progress(console, "import"));
+        Session session = Session.of(arguments, console);
+        Supplier<KvCalls> kv = session.timedCalls();
+        String variable = console.environment().getOrDefault("TMPDIR", "");
+        Path folder = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
+        try (Batches batches = new Batches(folder, MEMORY_BYTES_MAX)) {
+            ImportCommand command = new ImportCommand(
+                    console,
+                    session.settings().sizes().sendMax(),
+                    dryRun ? puts -> {} : puts -> keep(puts, batches, folder));
+            command.check(yaml);
+            if (!dryRun) {
+                command.store(batches, kv);
+            }
+            console.out().println((dryRun ? "checked " : "imported ") + command.count + " keys");
+        }
+    }
+
+    private static void keep(List<PutRequest> puts, Batches batches, Path folder) {
         try {
+            batches.add(puts);
+        } catch (IOException e) {
+            throw new ExitException(
+                    ExitException.FAILED,
+                    "cannot write a temporary file in " + folder + " (" + e.getMessage()
+                            + "); set TMPDIR to a directory with room for the input" + UNCHANGED);
+        }
+    }
+
+    private void check(boolean yaml) {
+        Progress progress = new Progress(console, "check");
+        Consumer<Entry> consumer = entry -> {
+            add(entry);
+            progress.update(count, 0);
+        };
+        try {
+            EntryText text = new EntryText(new UserText(console.in()), requestBytesMax);
             if (yaml) {
-                YamlReader.read(console.in(), target::add);
+                YamlReader.read(text, consumer);
             } else {
-                target.readLines(console);
+                JsonReader.read(text, consumer);
             }
-        } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.INVALID_INPUT, String.valueOf(e.getMessage()));
+        } catch (InputException | UserText.MalformedException e) {
+            throw new ExitException(ExitException.INVALID_INPUT, e.getMessage() + UNCHANGED);
+        } catch (IOException e) {
+            throw new ExitException(ExitException.FAILED, "read /dev/stdin: " + e.getMessage() + UNCHANGED);
         }
-        target.flush();
-        target.progress.end();
-        console.out().println((dryRun ? "checked " : "imported ") + target.count + " keys");
+        endBatch();
+        progress.end();
     }
 
-    private void readLines(Console console) {
-        long number = 0;
-        for (String line = console.readLine(); line != null; line = console.readLine()) {
-            number++;
-            if (!line.isBlank()) {
-                try {
-                    Map<String, String> fields = FlatObject.parse(ByteText.decode(line));
-                    add(Map.of("key", bytes(fields, "key"), "value", bytes(fields, "value")));
-                } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
-                }
-            }
+    private void add(Entry entry) {
+        PutRequest put = entry.toPut();
+        long size = (long) OPERATION_BYTES + put.key().length() + put.value().length();
+        if (size > requestBytesMax) {
+            throw new InputException(
+                    entry.line(),
+                    "the entry needs " + size + " bytes, and --max-request-bytes allows " + requestBytesMax);
         }
-    }
-
-    private static Bytes bytes(Map<String, String> fields, String name) {
-        String encoded = fields.get(name + "_base64");
-        return encoded == null
-                ? Bytes.utf8(fields.getOrDefault(name, ""))
-                : Bytes.wrap(Base64.getDecoder().decode(encoded));
-    }
-
-    /** A transaction may store each key once. */
-    private void add(Map<String, Bytes> fields) {
-        Bytes key = fields.getOrDefault("key", Bytes.EMPTY);
-        if (key.isEmpty()) {
-            throw new IllegalArgumentException("the key is missing");
+        if (batch.puts.isEmpty()
+                || batch.puts.size() == OPERATIONS_MAX
+                || batch.bytes + size > Math.min(BYTES_MAX, requestBytesMax)
+                || keys.contains(put.key())) { // a transaction may store each key once
+            endBatch();
+            batch = new Batch(entry.line());
+            keys.clear();
         }
-        PutRequest put = PutRequest.of(key, fields.getOrDefault("value", Bytes.EMPTY));
-        int size = key.length() + put.value().length();
-        if (batch.size() == OPERATIONS_MAX || batchBytes + size > BYTES_MAX || keys.contains(key)) {
-            flush();
-        }
-        batch.add(put);
-        keys.add(key);
-        batchBytes += size;
+        batch.puts.add(put);
+        batch.bytes += size;
+        keys.add(put.key());
         count++;
-        progress.update(count, 0);
     }
 
-    private void flush() {
-        if (!batch.isEmpty() && !dryRun) {
-            kv.get().txn(new TxnRequest(List.of(), batch, List.of()));
+    private void endBatch() {
+        if (!batch.puts.isEmpty()) {
+            checked.accept(batch.puts);
+            batchCount++;
+            largest = batch.bytes > largest.bytes ? batch : largest;
+            longest = batch.puts.size() > longest.puts.size() ? batch : longest;
         }
-        batch.clear();
-        keys.clear();
-        batchBytes = 0;
+    }
+
+    private void store(Batches batches, Supplier<KvCalls> kv) throws IOException {
+        if (batchCount > 1) {
+            checkLimits(largest, kv);
+            checkLimits(longest, kv);
+        }
+        Progress progress = new Progress(console, "import");
+        try {
+            batches.forEach(puts -> {
+                kv.get().txn(new TxnRequest(List.of(), puts, List.of()));
+                stored += puts.size();
+                progress.update(stored, count);
+            });
+        } catch (EtcdException e) {
+            throw new ExitException(
+                    ExitException.FAILED,
+                    ErrorText.of(e) + "; the server has confirmed the first " + stored + " of " + count
+                            + " keys, and the same import can be run again");
+        }
+        progress.end();
+    }
+
+    /** The server does not publish its limits, but it also applies them to a branch that it does not execute. */
+    private static void checkLimits(Batch batch, Supplier<KvCalls> kv) {
+        try {
+            kv.get().txn(new TxnRequest(List.of(), List.of(), List.copyOf(batch.puts)));
+        } catch (EtcdException e) {
+            boolean limit = e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED;
+            String where = limit
+                    ? " (" + batch.puts.size() + " keys with " + batch.bytes + " bytes from line " + batch.line + ")"
+                    : "";
+            throw new ExitException(ExitException.FAILED, ErrorText.of(e) + where + UNCHANGED);
+        }
     }
 }

@@ -2,7 +2,9 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
@@ -76,13 +78,12 @@ final class TreeCommand {
         Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
         Supplier<KvCalls> kv = Session.of(arguments, console).timedCalls();
         Node root = new Node();
-        Pages.read(
-                kv,
-                prefix,
-                true,
-                new Progress(console, "tree"),
-                kv1 -> root.add(
-                        kv1.key().slice(prefix.length(), kv1.key().length()).toUtf8()));
+        new Pages(kv, KeyRange.prefix(prefix), true)
+                .forEach(
+                        new Progress(console, "tree"),
+                        each -> root.add(each.key()
+                                .slice(prefix.length(), each.key().length())
+                                .toUtf8()));
         console.out().println(prefix.isEmpty() ? "." : prefix.toUtf8());
         root.print(console.out(), "", arguments.number("depth"));
         console.out().println(root.keys + " keys");

@@ -50,6 +50,9 @@ public final class GrpcStream {
     private int partialLength;
     private int messageLength;
     private boolean ended;
+    /** Whether the client has refused a message, and the server does not know yet. */
+    private boolean refused;
+
     private @Nullable EtcdException failure;
 
     GrpcStream(Http2Connection connection, int id, int sendWindow, ClientSettings.Sizes sizes) {
@@ -142,6 +145,7 @@ public final class GrpcStream {
     public @Nullable Bytes receive(Deadline deadline) {
         int credit = 0;
         Bytes message;
+        EtcdException refusal = null;
         synchronized (connection) {
             while (messages.isEmpty() && !ended) {
                 if (deadline.hasPassed()) {
@@ -158,11 +162,18 @@ public final class GrpcStream {
             if (message != null) {
                 queuedBytes -= message.length();
                 credit = dueCredit();
+            } else if (refused) {
+                refused = false;
+                refusal = failure;
             } else if (failure != null) {
                 throw failure;
             } else if (ended) {
                 return null;
             }
+        }
+        if (refusal != null) { // frees the response in the server, since the connection may be used further
+            connection.sendFrame(Http2Connection.RST_STREAM, 0, id, Http2Connection.number(CANCEL), 0, 4);
+            throw refusal;
         }
         if (message == null) {
             cancel();
@@ -223,6 +234,7 @@ public final class GrpcStream {
             int length =
                     (prefix[1] & 0xFF) << 24 | (prefix[2] & 0xFF) << 16 | (prefix[3] & 0xFF) << 8 | (prefix[4] & 0xFF);
             if (length < 0 || length > sizes.receiveMax()) {
+                refused = true;
                 end(new EtcdException(
                         StatusCode.RESOURCE_EXHAUSTED,
                         "grpc: received message larger than max (" + Integer.toUnsignedString(length) + " vs. "

@@ -13,6 +13,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchProgressRequest;
 import dev.quorate.api.model.WatchRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.ctl.io.Deadline;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public final class Watcher implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Creates a watch. Nothing is sent before the first call of {@link #next}.
+     * Creates a watch. Nothing is sent before the first call of {@link #next()}.
      *
      * @param client the client
      * @param request the keys and options
@@ -51,11 +52,16 @@ public final class Watcher implements AutoCloseable {
      * @throws EtcdException if the server refuses the watch, or with {@code CANCELED} after {@link #close}
      */
     public WatchResponse next() {
+        return next(client.deadline());
+    }
+
+    /** Waits for events as {@link #next()}, with a time limit for this response alone. */
+    public WatchResponse next(Deadline deadline) {
         while (true) {
             try {
                 GrpcStream used = stream;
                 if (used == null) {
-                    used = client.open("etcdserverpb.Watch/Watch", requireLeader);
+                    used = client.within(deadline).open("etcdserverpb.Watch/Watch", requireLeader);
                     stream = used;
                     if (closed) { // close() may have run before the stream was set
                         used.cancel();
@@ -63,7 +69,7 @@ public final class Watcher implements AutoCloseable {
                     }
                     used.send(encode(request), false);
                 }
-                Bytes message = used.receive(client.deadline());
+                Bytes message = used.receive(deadline);
                 if (message == null) {
                     throw new EtcdException(StatusCode.UNAVAILABLE, "the server has ended the stream");
                 }

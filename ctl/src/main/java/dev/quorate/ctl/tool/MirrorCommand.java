@@ -7,10 +7,7 @@ import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
-import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RangeRequest;
-import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -19,9 +16,11 @@ import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.ClientSettings.Certificates;
 import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
@@ -32,7 +31,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** {@code make-mirror}: copies keys to another cluster and keeps the copy up to date. */
 final class MirrorCommand {
-    private static final int BATCH = 1000;
     private static final long REPORT_NANOS = 30_000_000_000L;
 
     private final KvCalls source;
@@ -81,7 +79,7 @@ final class MirrorCommand {
         Client target = session.client(targetSettings(arguments, session, console));
         MirrorCommand mirror = new MirrorCommand(new KvCalls(session.client()), new KvCalls(target), arguments);
         mirror.report(console);
-        mirror.copy(arguments.number("rev"));
+        mirror.copy(arguments.number("rev"), console);
     }
 
     private static ClientSettings targetSettings(Arguments arguments, Session session, Console console) {
@@ -124,13 +122,15 @@ final class MirrorCommand {
         thread.start();
     }
 
-    private void copy(long firstRevision) {
+    private void copy(long firstRevision, Console console) {
         long revision = firstRevision - 1;
         if (revision <= 0) {
-            revision = source.range(RangeRequest.of(prefix.isEmpty() ? Bytes.utf8("foo") : prefix))
-                    .header()
-                    .revision();
-            copyAll(revision);
+            Pages pages = new Pages(() -> source, KeyRange.prefix(prefix), false);
+            revision = pages.revision();
+            pages.forEach(new Progress(console, "copy"), kv -> {
+                target.put(PutRequest.of(renamed(kv.key()), kv.value()));
+                copied.incrementAndGet();
+            });
         }
         Watcher events = new Watcher(
                 source.client(), WatchCreateRequest.of(KeyRange.prefix(prefix)).from(revision + 1), false);
@@ -142,23 +142,6 @@ final class MirrorCommand {
                         : new ExitException(ExitException.FAILED, "watch was canceled: " + response.cancelReason());
             }
             apply(response.events());
-        }
-    }
-
-    private void copyAll(long revision) {
-        KeyRange rest = KeyRange.prefix(prefix);
-        while (true) {
-            RangeResponse response = source.range(
-                    RangeRequest.builder(rest).revision(revision).limit(BATCH).build());
-            for (KeyValue kv : response.kvs()) {
-                target.put(PutRequest.of(renamed(kv.key()), kv.value()));
-                copied.incrementAndGet();
-            }
-            if (!response.more()) {
-                return;
-            }
-            Bytes last = response.kvs().get(response.kvs().size() - 1).key();
-            rest = new KeyRange(last.concat(KeyRange.FROM_KEY), rest.end());
         }
     }
 

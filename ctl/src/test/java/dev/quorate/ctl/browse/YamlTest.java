@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.ctl.io.Output;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -51,9 +50,9 @@ class YamlTest {
     }
 
     private static List<Map<String, Bytes>> read(String yaml) {
-        List<Map<String, Bytes>> entries = new ArrayList<>();
-        YamlReader.read(new ByteArrayInputStream(yaml.getBytes(StandardCharsets.UTF_8)), entries::add);
-        return entries;
+        return ImportInputTest.read(yaml.getBytes(StandardCharsets.UTF_8), true).stream()
+                .map(put -> Map.of("key", put.key(), "value", put.value()))
+                .toList();
     }
 
     private static Map<String, Bytes> entry(String key, String value) {
@@ -89,11 +88,32 @@ class YamlTest {
             for (int length = random.nextInt(8); length > 0; length--) {
                 text.append(PARTS[random.nextInt(PARTS.length)]);
             }
-            byte[] bytes = new byte[random.nextInt(100)];
+            byte[] bytes = new byte[1 + random.nextInt(100)];
             random.nextBytes(bytes);
             entries.add(Map.of("key", Bytes.wrap(bytes), "value", Bytes.utf8(text.toString())));
         }
         assertThat(read(write(entries))).as("seed %d", seed).isEqualTo(entries);
+    }
+
+    @Test
+    void readsEachCharacterThatItHasWritten() {
+        List<Map<String, Bytes>> entries = new ArrayList<>();
+        for (int start = 0; start < 0x10100; start += start < 0x100 ? 1 : 0x40) {
+            StringBuilder text = new StringBuilder();
+            for (int i = start; i < start + (start < 0x100 ? 1 : 0x40); i++) {
+                text.appendCodePoint(i);
+            }
+            entries.add(entry(text.toString(), text + "\n" + text));
+        }
+        assertThat(read(write(entries))).isEqualTo(entries);
+    }
+
+    @Test
+    void readsPairsOfSurrogatesAtEachPositionOfABuffer() {
+        String letters = "\uD840\uDC00".repeat(40_000);
+        for (String key : List.of("a", "ab")) {
+            assertThat(read(write(List.of(entry(key, letters))))).isEqualTo(List.of(entry(key, letters)));
+        }
     }
 
     @Test
@@ -112,10 +132,11 @@ class YamlTest {
 
     @Test
     void namesTheLineOfAnError() {
-        assertThatThrownBy(() -> read("- key: a\n- text")).hasMessage("line 2: expected a list of maps");
-        assertThatThrownBy(() -> read("- key: a\n  value: [1]")).hasMessage("line 2: expected a text");
-        assertThatThrownBy(() -> read("- key: a\n  key: b")).hasMessage("line 2: key appears twice");
+        assertThatThrownBy(() -> read("- {key: a, value: b}\n- text")).hasMessage("line 2: expected a list of maps");
+        assertThatThrownBy(() -> read("- key: a\n  value: [1]")).hasMessageStartingWith("line 2: expected a text");
+        assertThatThrownBy(() -> read("- key: a\n  key: b")).hasMessage("line 2: the field \"key\" appears twice");
         assertThatThrownBy(() -> read("- key: !!binary '%'\n  value: \"a")).hasMessageStartingWith("line ");
+        assertThatThrownBy(() -> read("- key: \"\\U99999999\"")).hasMessageContaining("beyond Unicode");
         assertThatThrownBy(() -> read("- key: \"a")).hasMessageStartingWith("line 1: ");
     }
 }

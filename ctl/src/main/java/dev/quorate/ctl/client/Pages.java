@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.client;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.message.KvMessages;
+import dev.quorate.api.message.ResponseMessages;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Progress;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads all keys of a range at one revision, in responses of limited size. Not thread-safe.
+ *
+ * <p>Only the server knows the size of a value before it is sent, so {@code RangeStream} comes first. Without it (etcd
+ * before 3.7, the gRPC proxy), each page has as many keys as the size of the previous page suggests.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Pages {
+    private static final long PAGE_BYTES = 2 << 20;
+    private static final long PAGE_KEYS_MAX = 1000;
+
+    private final Supplier<KvCalls> kv;
+    private final boolean keysOnly;
+    private final long revision;
+    private final long total;
+    private KeyRange rest;
+    private long pageKeys = 1;
+    private boolean streaming = true;
+    private @Nullable GrpcStream stream;
+
+    /**
+     * Selects the current revision.
+     *
+     * @param kv provides the client and the time limit for the next response
+     * @param range keys to read; not a single key
+     * @param keysOnly whether to omit the values
+     */
+    public Pages(Supplier<KvCalls> kv, KeyRange range, boolean keysOnly) {
+        RangeResponse counted =
+                kv.get().range(RangeRequest.builder(range).countOnly(true).build());
+        this.kv = kv;
+        this.keysOnly = keysOnly;
+        this.revision = counted.header().revision();
+        this.total = counted.count();
+        this.rest = range;
+    }
+
+    /** Returns the revision of all keys. */
+    public long revision() {
+        return revision;
+    }
+
+    /**
+     * Passes each key to a consumer, in key order. May be called once.
+     *
+     * @throws ExitException if the revision is compacted before the last key is read
+     */
+    public void forEach(Progress progress, Consumer<KeyValue> consumer) {
+        long done = 0;
+        while (done < total) {
+            KeyValues page = streaming ? nextChunk() : KeyValues.EMPTY;
+            if (page.isEmpty()) {
+                page = nextPage();
+            }
+            if (page.isEmpty()) {
+                throw new ExitException(
+                        ExitException.FAILED,
+                        "the server has sent " + done + " of the " + total + " keys of revision " + revision);
+            }
+            page.forEach(consumer);
+            done += page.size();
+            rest = new KeyRange(page.get(page.size() - 1).key().concat(KeyRange.FROM_KEY), rest.end());
+            progress.update(done, total);
+        }
+        progress.end();
+    }
+
+    private RangeRequest request(long limit) {
+        return RangeRequest.builder(rest)
+                .revision(revision)
+                .keysOnly(keysOnly)
+                .limit(limit)
+                .build();
+    }
+
+    /** Returns no keys if the stream fails. A page then changes the endpoint or the token, or reports the error. */
+    private KeyValues nextChunk() {
+        Client client = kv.get().client();
+        GrpcStream used = stream;
+        try {
+            if (used == null) {
+                used = client.open("etcdserverpb.KV/RangeStream", out -> KvMessages.write(out, request(0)));
+                stream = used;
+            }
+            Bytes message = used.receive(client.deadline());
+            if (message != null) {
+                KeyValues chunk =
+                        ResponseMessages.chunk(new ProtoReader(message)).kvs();
+                if (!chunk.isEmpty()) {
+                    return chunk;
+                }
+            }
+            streaming = false;
+        } catch (EtcdException e) {
+            if (e.is(EtcdError.CONTEXT_CANCELED) || e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
+                throw e;
+            }
+            streaming = e.code() != StatusCode.UNIMPLEMENTED && e.code() != StatusCode.RESOURCE_EXHAUSTED;
+        }
+        if (used != null) {
+            used.cancel();
+        }
+        stream = null;
+        return KeyValues.EMPTY;
+    }
+
+    private KeyValues nextPage() {
+        while (true) {
+            try {
+                KeyValues page = kv.get().range(request(pageKeys)).kvs();
+                long fitting =
+                        PAGE_BYTES * page.size() / Math.max(1, page.packed().length());
+                pageKeys = Math.max(1, Math.min(fitting, Math.min(2 * pageKeys, PAGE_KEYS_MAX)));
+                return page;
+            } catch (EtcdException e) {
+                if (e.is(EtcdError.COMPACTED)) {
+                    throw new ExitException(
+                            ExitException.FAILED,
+                            ErrorText.of(e) + ": revision " + revision + " was compacted before all its keys were"
+                                    + " read; run the command again, or let the cluster keep more revisions");
+                } else if (e.code() != StatusCode.RESOURCE_EXHAUSTED || pageKeys == 1) {
+                    throw e;
+                }
+                pageKeys /= 2;
+            }
+        }
+    }
+}
