@@ -19,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -180,6 +181,23 @@ class DemoGuideIT {
         assertThat(run(withV2, V2 + "rm app/count")).isEqualTo(printed("PrevNode.Value: 3\n"));
         assertThat(run(withV2, V2 + "rmdir app/empty")).isEqualTo(printed(""));
         assertThat(run(withV2, V2 + "ls app")).isEqualTo(printed(""));
+
+        ProcessBuilder watch = new ProcessBuilder(
+                TestPrograms.quorate().resolveSibling("etcdctl").toString(),
+                "watch",
+                "-f",
+                "-r",
+                "app",
+                "--after-index=" + index);
+        watch.environment().putAll(Map.of("ETCDCTL_API", "2", "ETCDCTL_ENDPOINTS", withV2.endpoint()));
+        try (ServerProcess watching = ServerProcess.spawn(watch, Files.createDirectory(work.resolve("watch")), 0)) {
+            watching.awaitLine("PrevNode.Value: 3");
+            run(withV2, V2 + "set app/late last");
+            watching.awaitLine("last");
+            assertThat(String.join(" ", watching.log()))
+                    .isEqualTo("[create] /app/count -1 [update] /app/count 3 [delete] /app/count PrevNode.Value: 3"
+                            + " [set] /app/late last");
+        }
     }
 
     @Test
