@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * depend on its version.
  */
 final class Signatures {
-    /** Begins the line with all methods that a subtype must implement. */
+    /** Prefix of the line with all methods that a subtype must implement. */
     private static final String REQUIRES = "requires ";
 
     private static final Set<String> OF_OBJECT = Set.of("equals(Object)", "hashCode()", "toString()");
