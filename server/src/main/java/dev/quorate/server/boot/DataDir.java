@@ -10,6 +10,7 @@ import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -147,6 +148,20 @@ public final class DataDir implements AutoCloseable {
             try (FileLocks briefly = new FileLocks()) { // the log takes its own locks on its files
                 lock(briefly, newest.get(), problem);
             }
+        }
+    }
+
+    /** Returns whether a member of Quorate or etcd runs on a log. Changes nothing, and keeps the locks of this JVM. */
+    public static boolean isLogInUse(Path wal) throws IOException {
+        if (!Files.isDirectory(wal)) {
+            throw new NoSuchFileException(wal.toString());
+        }
+        try (FileLocks briefly = new FileLocks()) {
+            if (!briefly.tryLock(wal.resolve(LOG_LOCK), true)) {
+                return true;
+            }
+            Optional<Path> newest = newestLogFile(wal);
+            return newest.isPresent() && !briefly.tryLock(newest.get(), true);
         }
     }
 

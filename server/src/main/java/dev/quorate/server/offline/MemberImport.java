@@ -9,7 +9,6 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;
@@ -26,16 +25,11 @@ import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
@@ -121,6 +115,7 @@ public final class MemberImport implements AutoCloseable {
      */
     public static MemberImport create(Path data, String storage, long index) {
         requirePossible(data, storage);
+        Ownership.ofMember(data, null).require();
         Path aside = DataDir.newMember(data);
         if (Files.exists(aside)) { // left by a process that was killed
             DataDir.open(aside, null).close(); // fails if another process writes there
@@ -154,10 +149,8 @@ public final class MemberImport implements AutoCloseable {
      * @throws IllegalArgumentException if one does
      */
     public static void requireStopped(Path log) {
-        try (Stream<Path> files = Files.list(log)) {
-            Optional<Path> newest =
-                    files.filter(file -> file.toString().endsWith(".wal")).max(Comparator.naturalOrder());
-            if (newest.isPresent() && !isFree(newest.get())) {
+        try {
+            if (DataDir.isLogInUse(log)) {
                 throw new IllegalArgumentException(
                         "the log in " + log + " is in use by another process: stop the member first");
             }
@@ -179,8 +172,8 @@ public final class MemberImport implements AutoCloseable {
         if (!engine.equals("bbolt")) {
             return engine.isEmpty(); // etcd 2 has no v3 store
         }
-        try (SnapshotFile file = SnapshotFormats.find()
-                .open(data.resolve("member").resolve("snap").resolve("db"))) {
+        try (SnapshotFile file =
+                SnapshotFormats.find().open(DataDir.member(data).resolve("snap").resolve("db"))) {
             if (file.buckets().contains(Buckets.META.name())) {
                 try (Cursor rows = file.scan(Buckets.META.name())) {
                     while (rows.next()) {
@@ -191,12 +184,6 @@ public final class MemberImport implements AutoCloseable {
                 }
             }
             return true;
-        }
-    }
-
-    private static boolean isFree(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return DurableFiles.tryLock(channel, true);
         }
     }
 
@@ -306,6 +293,7 @@ public final class MemberImport implements AutoCloseable {
 
     private void commit() {
         made.close();
+        Ownership.giveNewMember(data, aside, null);
         DataDir.replaceMember(data);
     }
 

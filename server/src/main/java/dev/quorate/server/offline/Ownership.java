@@ -64,7 +64,7 @@ final class Ownership implements AutoCloseable {
      */
     Ownership require() {
         PosixFileAttributes owner = wanted;
-        if (owner == null) {
+        if (owner == null || owner.owner().getName().equals(System.getProperty("user.name"))) {
             return this;
         }
         Path probe = folder.resolve(PROBE);
@@ -96,16 +96,22 @@ final class Ownership implements AutoCloseable {
     }
 
     /**
-     * Gives all files in a directory that was empty to its owner. The owner may also have opened the directory to a
-     * user that cannot give files away, which is no error.
+     * Gives a new member to the owner of the member that it replaces, or else to the owner of the data directory. That
+     * owner may also have opened the directory to a user that cannot give files away, which is no error.
+     *
+     * @param made directory that holds only the new member
+     * @param log directory of its log, if it is elsewhere
      */
-    static void giveAllIfPermitted(Path folder, @Nullable Path log) throws IOException {
-        Ownership all = new Ownership(folder, folder, log);
-        all.foreignBefore.clear();
+    static void giveNewMember(Path data, Path made, @Nullable Path log) {
+        Path old = data.resolve("member");
         try {
+            Ownership all = new Ownership(Files.exists(old) ? old : data, made, log);
+            all.foreignBefore.clear();
             all.giveNewFiles();
         } catch (FileSystemException e) {
             // only root may give files away
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot give " + made + " to the owner of " + data, e);
         }
     }
 

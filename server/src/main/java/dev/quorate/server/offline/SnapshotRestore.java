@@ -233,7 +233,7 @@ public final class SnapshotRestore {
                 cluster.writeLog(made);
                 cluster.verifyLog(made);
             }
-            Ownership.giveAllIfPermitted(dataDir, folders.wal());
+            Ownership.giveNewMember(dataDir, DataDir.restoredMember(dataDir), folders.wal());
             folders.commit();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to data dir " + dataDir, e);

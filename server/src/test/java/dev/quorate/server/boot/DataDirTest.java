@@ -89,6 +89,7 @@ class DataDirTest {
                 assertThatThrownBy(() -> DataDir.open(data, log)).hasMessageContaining("in use");
                 assertThatThrownBy(() -> DataDir.openReadOnly(data, log)).hasMessageContaining("in use");
             }
+            assertThat(DataDir.isLogInUse(log)).isTrue();
             Path classes = Path.of(LockCount.class
                     .getProtectionDomain()
                     .getCodeSource()
