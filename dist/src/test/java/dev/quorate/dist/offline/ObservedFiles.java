@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URI;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;
@@ -32,10 +33,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 
 /**
  * The default file system, with an observer that is called before each change. It does not see the writes of native
- * code and of {@link java.io.RandomAccessFile}, by which the engines write their files.
+ * code and of {@link java.io.RandomAccessFile}, by which the engines write their files, but it sees the syncs of the
+ * engine bbolt between them.
  */
 final class ObservedFiles extends FileSystemProvider {
     private static final FileSystem REAL = FileSystems.getDefault();
@@ -110,6 +113,15 @@ final class ObservedFiles extends FileSystemProvider {
         }
         return new ObservedChannel(
                 DISK.newFileChannel(real(path), options, attributes), operation -> changed(operation, path));
+    }
+
+    @Override
+    public AsynchronousFileChannel newAsynchronousFileChannel(
+            Path path, Set<? extends OpenOption> options, ExecutorService executor, FileAttribute<?>... attributes)
+            throws IOException {
+        return new ObservedSyncChannel(
+                DISK.newAsynchronousFileChannel(real(path), options, executor, attributes),
+                operation -> changed(operation, path));
     }
 
     @Override
