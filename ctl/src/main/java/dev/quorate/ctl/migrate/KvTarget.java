@@ -19,6 +19,9 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Pages;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.Progress;
 import dev.quorate.migrate.live.LiveTarget;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -52,10 +55,8 @@ import org.jspecify.annotations.Nullable;
 final class KvTarget implements LiveTarget {
     static final Bytes POSITION = Bytes.utf8("quorate.migrate-v2");
 
-    private static final int PAGE = 1000;
-    private static final int VALUES_PAGE = 32; // each value can have 1.5 MiB
-
     private final Supplier<KvCalls> kv;
+    private final Console console;
     private final Bytes prefix;
     private final Bytes jobKey;
     private final CopyLeases leases;
@@ -70,8 +71,9 @@ final class KvTarget implements LiveTarget {
     private record Written(long revision, long lease) {}
 
     /** Creates a target, which needs a call of {@link #load}. */
-    KvTarget(Supplier<KvCalls> kv, Bytes prefix) {
+    KvTarget(Supplier<KvCalls> kv, Console console, Bytes prefix) {
         this.kv = kv;
+        this.console = console;
         this.prefix = prefix;
         this.jobKey = POSITION.concat(prefix);
         this.leases = new CopyLeases(hash(jobKey, 0));
@@ -93,7 +95,7 @@ final class KvTarget implements LiveTarget {
         }
         SavedJob state = named == null ? null : SavedJob.decode(named);
         jobRevision = named == null ? 0 : named.modRevision();
-        read(response.header().revision(), each -> {
+        read(each -> {
             remember(each.key().compact(), new Written(each.modRevision(), each.lease()));
         });
         if (own.isEmpty()) {
@@ -185,36 +187,9 @@ final class KvTarget implements LiveTarget {
                 + " in the new cluster, delete them and copy again";
     }
 
-    /** Reads the keys with the prefix at one revision; 0 for the current one. A read of only keys has no leases. */
-    private void read(long revision, Consumer<KeyValue> consumer) {
-        KeyRange rest = KeyRange.prefix(prefix);
-        long at = revision;
-        while (true) {
-            RangeResponse page = kv.get()
-                    .range(RangeRequest.builder(rest)
-                            .revision(at)
-                            .limit(PAGE)
-                            .keysOnly(true)
-                            .build());
-            at = at == 0 ? page.header().revision() : at;
-            List<KeyValue> keys = page.kvs();
-            for (int i = 0; i < keys.size(); i += VALUES_PAGE) {
-                List<KeyValue> part = keys.subList(i, Math.min(keys.size(), i + VALUES_PAGE));
-                KeyRange range = new KeyRange(part.get(0).key(), after(part));
-                kv.get()
-                        .range(RangeRequest.builder(range).revision(at).build())
-                        .kvs()
-                        .forEach(consumer);
-            }
-            if (!page.more()) {
-                return;
-            }
-            rest = new KeyRange(after(keys), rest.end());
-        }
-    }
-
-    private static Bytes after(List<KeyValue> keys) {
-        return keys.get(keys.size() - 1).key().concat(KeyRange.FROM_KEY);
+    /** Reads the keys with the prefix and their values. A read of only keys would not show their leases. */
+    private void read(Consumer<KeyValue> consumer) {
+        new Pages(kv, KeyRange.prefix(prefix), false).forEach(new Progress(console, "read"), consumer);
     }
 
     @Override
@@ -234,7 +209,7 @@ final class KvTarget implements LiveTarget {
 
     @Override
     public void forEachEntry(Consumer<Entry> entries) {
-        read(0, each -> {
+        read(each -> {
             Written written = own.get(each.key());
             if (written == null || written.revision() != each.modRevision()) {
                 throw disturbed("the key " + each.key().toUtf8());

@@ -15,9 +15,9 @@ import dev.quorate.migrate.live.LiveReport;
 import dev.quorate.migrate.live.LiveTarget.Job;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,9 +43,10 @@ public final class LiveMigration {
      */
     public static void run(Arguments arguments, Console console, TtlMode ttl) throws IOException {
         refuseOfflineFlags(arguments);
-        List<URI> endpoints = arguments.texts("from").stream().map(URI::create).toList();
+        List<URI> endpoints =
+                arguments.texts("from").stream().map(LiveMigration::url).toList();
         Bytes prefix = arguments.bytes("prefix").isEmpty() ? ALL : arguments.bytes("prefix");
-        KvTarget target = new KvTarget(calls(Session.of(arguments, console)), prefix);
+        KvTarget target = new KvTarget(calls(Session.of(arguments, console)), console, prefix);
         LiveCopy copy = new LiveCopy(endpoints, target, prefix, ttl);
         target.load();
         Job saved = target.job();
@@ -56,9 +57,6 @@ public final class LiveMigration {
                     .flush();
         }
         String file = arguments.text("report");
-        if (!file.isEmpty()) { // fails before the copy writes
-            Files.write(Path.of(file), new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        }
         boolean dry = arguments.bool("dry-run");
         LiveReport report = perform(copy, dry, console);
         summarize(report, dry, console);
@@ -67,6 +65,15 @@ public final class LiveMigration {
         }
         if (!dry) {
             console.out().println("the copy is complete up to index " + report.index());
+        }
+    }
+
+    private static URI url(String text) {
+        try {
+            return new URI(text);
+        } catch (URISyntaxException e) { // its message would show the password
+            throw new IllegalArgumentException("an address of --from is not of the form http://host:port; in"
+                    + " http://user:password@host:port, special characters need percent-encoding");
         }
     }
 

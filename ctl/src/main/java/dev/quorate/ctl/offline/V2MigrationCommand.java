@@ -62,6 +62,7 @@ final class V2MigrationCommand {
         if (arguments.count() != 0) {
             throw ExitException.badArguments("migrate command accepts no arguments");
         }
+        refuseFlagsWithoutEffect(arguments);
         if (!arguments.text("from").isEmpty()) {
             Failures.report("", "", () -> LiveMigration.run(arguments, console, ttl(arguments)));
             return;
@@ -70,7 +71,6 @@ final class V2MigrationCommand {
         if (dataDir.isEmpty()) {
             throw ExitException.badArguments("--data-dir or --from is required");
         }
-        refuseFlagsWithoutEffect(arguments);
         Migration migration = migration(arguments, console, Path.of(dataDir));
         Progress progress = new Progress(console, "migrate");
         Failures.report("", "", () -> {

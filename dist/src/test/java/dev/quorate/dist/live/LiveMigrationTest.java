@@ -238,6 +238,8 @@ class LiveMigrationTest {
     @CsvSource({
         "--with-auth,--with-auth has no effect",
         "--transformer=cat,--transformer has no effect",
+        "--with-hidden,--with-hidden has no effect",
+        "--from=127.0.0.1:1,is not of the form http://host:port",
         "--data-dir=d,--data-dir has no effect",
         "--wal-dir=d,--wal-dir has no effect",
         "--to=d,--to has no effect",
