@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PagedRangeStream implements RangeStream {
     private static final int FIRST_KEYS_MAX = 10;
     /** Unlike in etcd, a page also ends at this size: the limit is high when large values follow many small ones. */
-    private static final int PAGE_BYTES_MAX = 16 << 20;
+    private static final int PAGE_BYTES_MAX = 8 << 20;
 
     private final MvccStore store;
     private final RangeRequest request;

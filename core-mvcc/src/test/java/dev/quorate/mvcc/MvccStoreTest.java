@@ -329,7 +329,7 @@ class MvccStoreTest {
         }
         assertThat(pages(RangeRequest.of(ALL), 1 << 20))
                 .extracting(page -> page.kvs().size())
-                .containsExactly(10, 20, 40, 16, 16, 8);
+                .containsExactly(10, 20, 40, 8, 8, 8, 8, 5, 2, 1);
     }
 
     @Test
