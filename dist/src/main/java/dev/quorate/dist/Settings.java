@@ -139,8 +139,9 @@ final class Settings {
 
     private void addFile(Path file) {
         Map<String, Object> entries;
+        String text = "";
         try {
-            String text = UserText.readAll(file);
+            text = UserText.readAll(file);
             entries = ConfigFile.parse(text);
             lines.putAll(ConfigFile.lines(text, warnings::add));
         } catch (NoSuchFileException e) {
@@ -150,7 +151,11 @@ final class Settings {
         } catch (IOException e) {
             throw new InvalidException("open " + file + ": " + e.getMessage());
         } catch (RuntimeException e) {
-            throw new InvalidException("error converting YAML to JSON: " + file + ": " + e.getMessage());
+            throw new InvalidException("error converting YAML to JSON: " + file + ": " + e.getMessage()
+                    + (text.contains("\u00a0") ? "; replace the no-break spaces by spaces" : ""));
+        }
+        if (entries.isEmpty()) {
+            warnings.add("the configuration file " + file + " has no settings; all have their default values");
         }
         addTree("", entries);
     }

@@ -204,6 +204,8 @@ class ExportImportTest {
                 .contains("line 301", "--max-request-bytes");
         assertThat(to.run("import", large.replace("%s", "v".repeat(1_800_000))).err())
                 .contains("request is too large", "line 301");
+        assertThat(to.run("import", ""))
+                .isEqualTo(new Program(0, "imported 0 keys\n", "warning: the input has no keys\n"));
         assertThat(keys(target)).isEmpty();
 
         assertThat(to.run("import", good + "{\"key\":\"k299\",\"value\":\"last\"}")

@@ -159,6 +159,7 @@ class SettingsTest {
         assertThatThrownBy(() -> ofFile(folder, "name: a\nquota-backend-bytes: \"4294967296\""))
                 .hasMessageEndingWith(
                         "(line 2) must be an integer, but is the string \"4294967296\"; remove the quotes");
+        assertThatThrownBy(() -> ofFile(folder, "name:\u00a0a\ncors: b")).hasMessageContaining("no-break spaces");
         assertThatThrownBy(() -> ofFile(folder, "name: a\ncors: &a [*a]"))
                 .hasMessageEndingWith("line 2: an anchor contains itself");
     }
@@ -171,6 +172,7 @@ class SettingsTest {
                         "name is set twice in the configuration file (lines 1 and 3); only one of the values is used",
                         "the configuration file has several YAML documents; only the first is read",
                         "unknown key data_dir in the configuration file (line 2) is ignored");
+        assertThat(ofFile(folder, "").warnings()).singleElement().asString().contains("has no settings");
         assertThat(ofFile(folder, "---\nname: a\n---\n").warnings()).isEmpty();
     }
 

@@ -2,7 +2,6 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.ctl.client.Pages;
@@ -61,6 +60,7 @@ final class ExportCommand {
             throw ExitException.badArguments("`--array` needs `--format=json`");
         }
         ExportCommand export = new ExportCommand(console.out());
+        boolean complete = false;
         try {
             if (yaml) {
                 try (YamlWriter writer = new YamlWriter(console.out())) {
@@ -71,10 +71,12 @@ final class ExportCommand {
             } else {
                 export.read(arguments, console, each -> export.object(each).endLine());
             }
-        } catch (EtcdException | ExitException e) {
-            // A pipeline or a file loses the exit code. No parser accepts this line.
-            console.out().println((yaml ? "--- " : "") + "{\"" + Entry.FAILURE + "\": \"the export is incomplete\"");
-            throw e;
+            complete = true;
+        } finally {
+            if (!complete) { // A pipeline or a file loses the exit code. No parser accepts this line.
+                console.out()
+                        .println((yaml ? "--- " : "") + "{\"" + Entry.FAILURE + "\": \"the export is incomplete\"");
+            }
         }
         if (export.leased > 0) {
             console.err()

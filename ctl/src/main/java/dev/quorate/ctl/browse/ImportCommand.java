@@ -129,6 +129,9 @@ final class ImportCommand {
         }
         endBatch();
         progress.end();
+        if (count == 0) {
+            console.err().println("warning: the input has no keys");
+        }
     }
 
     private void add(Entry entry) {

@@ -72,7 +72,11 @@ final class YamlReader {
                             && event instanceof ScalarEvent scalar
                             && scalar.getValue().isEmpty();
                     if (!emptyDocument) {
-                        throw new InputException(line, "expected a list of maps");
+                        boolean pasted = event instanceof ScalarEvent scalar
+                                && scalar.getValue().contains("\u00a0");
+                        throw new InputException(
+                                line,
+                                "expected a list of maps" + (pasted ? "; replace the no-break spaces by spaces" : ""));
                     }
                 }
                 default -> {} // starts and ends of documents

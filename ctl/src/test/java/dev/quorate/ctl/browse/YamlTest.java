@@ -137,6 +137,7 @@ class YamlTest {
         assertThatThrownBy(() -> read("- key: a\n  key: b")).hasMessage("line 2: the field \"key\" appears twice");
         assertThatThrownBy(() -> read("- key: !!binary '%'\n  value: \"a")).hasMessageStartingWith("line ");
         assertThatThrownBy(() -> read("- key: \"\\U99999999\"")).hasMessageContaining("beyond Unicode");
+        assertThatThrownBy(() -> read("- key:\u00a0a")).hasMessageContaining("no-break spaces");
         assertThatThrownBy(() -> read("- key: \"a")).hasMessageStartingWith("line 1: ");
     }
 }
