@@ -46,6 +46,15 @@ record FileTree(SortedMap<String, Entry> entries) {
         return tree;
     }
 
+    /** Reads a directory until two results are equal. They are then its state at one moment, even if threads write. */
+    static FileTree readSettled(Path root) throws IOException {
+        FileTree last = read(root);
+        for (FileTree next = read(root); !next.equals(last); next = read(root)) {
+            last = next;
+        }
+        return last;
+    }
+
     private void add(Path root, Path path) throws IOException {
         try {
             Set<PosixFilePermission> mode = Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS);

@@ -56,7 +56,7 @@ class ReadOnlyCommandsTest {
             for (String command : commands) {
                 assertThat(lines.run(command, root())).startsWith("1 ").contains("in use");
             }
-            killed = FileTree.read(root());
+            killed = FileTree.readSettled(root());
         }
         if (engine.equals("bbolt")) {
             commands.add("etcdutl hashkv DIR/data/member/snap/db");
