@@ -2,10 +2,15 @@
 package dev.quorate.storage.h2;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.contract.NumberedBatches;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Random;
 import org.h2.store.fs.FilePath;
@@ -47,6 +52,63 @@ final class H2CrashTest {
             losses += loss(seed, false).isEmpty() ? 0 : 1;
         }
         assertThat(losses).isPositive();
+    }
+
+    /**
+     * MVStore finds its last chunk by hints in the header and in earlier chunks, and the space of dead chunks is used
+     * again at once. The simulated disk has no locks, so a second engine can look at the file after each sync.
+     */
+    @Test
+    void findsTheLastFlushAndKeepsSnapshotsWhileSpaceIsReused() {
+        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
+        Random random = new Random(seed);
+        FilePath.register(new CrashDiskPath(new CrashDisk(random), ""));
+        long number = 0;
+        for (int start = 0; start < Math.max(2, CRASHES / 60); start++) {
+            try (StorageEngine engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, false)) {
+                try (StorageSnapshot uncached = engine.snapshot()) {
+                    long first = number;
+                    number = flushAndRecover(engine, number, 10, random, seed);
+                    assertThat(batches.check(uncached))
+                            .as("-Dquorate.storage.seed=%d", seed)
+                            .isEqualTo(first);
+                }
+                number = flushAndRecover(engine, number, 60, random, seed);
+            }
+        }
+    }
+
+    private long flushAndRecover(StorageEngine engine, long last, int flushes, Random random, long seed) {
+        long number = last;
+        for (int flush = 0; flush < flushes; flush++) {
+            int count = 1 + random.nextInt(1 << random.nextInt(7));
+            batches.write(engine, number + 1, number + count);
+            number += count;
+            engine.flush();
+            try (StorageEngine recovered = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, true)) {
+                assertThat(flush % 20 == 19 ? batches.check(recovered) : recovered.durableMark())
+                        .as("-Dquorate.storage.seed=%d", seed)
+                        .isEqualTo(number);
+            }
+        }
+        return number;
+    }
+
+    /** A chunk may overwrite the one that the old header refers to. */
+    @Test
+    void neverSyncsALargeChunkWithoutItsHeader() throws IOException {
+        CrashDisk disk = new CrashDisk(new Random(1));
+        FilePath.register(new CrashDiskPath(disk, ""));
+        FilePath.register(new AtomicFilePath());
+        try (FileChannel file = FilePath.get(SCHEME + "/large").open("rw")) {
+            assertThat(file.tryLock(0, Long.MAX_VALUE, false)).isNotNull();
+            disk.losePowerAfter(0);
+            file.write(ByteBuffer.allocate(65 << 20), 8192);
+            file.write(ByteBuffer.allocate(8192), 0);
+            assertThatThrownBy(() -> file.write(ByteBuffer.allocate(4096), 70 << 20))
+                    .as("the sync before the next chunk")
+                    .hasMessage("no power");
+        }
     }
 
     /** Crashes a store several times. Returns the first error, or an empty string. */
