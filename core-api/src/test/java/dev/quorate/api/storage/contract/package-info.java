@@ -4,6 +4,8 @@
  *
  * <p>Starting points: {@link dev.quorate.api.storage.contract.StorageEngineContract}, and
  * {@link dev.quorate.api.storage.contract.DurableStorageEngineContract} for engines that store files.
+ * {@link dev.quorate.api.storage.contract.StoreFilesContract} and
+ * {@link dev.quorate.api.storage.contract.StoreSizeContract} test the read-only mode and the sizes under steady load.
  *
  * <p>Random tests print their seed when they fail.
  */
