@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -390,6 +391,23 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.concurrent..", "java.io..", "java.nio..")
+                .check(ALL);
+    }
+
+    @Test
+    void leavesPermissionsRenamesAndSyncsToDurableFiles() {
+        String calls =
+                "java\\.nio\\.file\\.(attribute\\.PosixFilePermissions\\.\\w+|Files\\.(move|setPosixFilePermissions))\\(.*"
+                        + "|java\\.io\\.(FileDescriptor\\.sync|File\\.renameTo)\\(.*";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(FILES)
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "the target sets permissions, renames or syncs",
+                        access -> access.getTarget().getFullName().matches(calls)))
+                .because(
+                        "Windows has no POSIX permissions, a rename needs a sync of its directory, and on macOS only FileChannel.force flushes the drive")
                 .check(ALL);
     }
 
