@@ -19,10 +19,12 @@ import dev.quorate.schema.AuthCommand;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RoleRecord;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.ImportedStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +99,16 @@ class LongNamesTest {
                     apply(engine, (auth, batch) -> auth.delete(new AuthCommand.RoleDelete(TOO_LONG), batch));
 
             assertThat(deleted.state().roles()).isEmpty();
+        }
+    }
+
+    @Test
+    void refusesALongNameInAMigration() {
+        try (ImportedStore store = ImportedStore.inMemory()) {
+            store.role(LONGEST, List.of());
+
+            assertThatThrownBy(() -> store.role(LONGEST + "r", List.of())).hasMessageContaining("delete the role");
+            assertThatThrownBy(() -> store.user(LONGEST + "u", "", List.of())).hasMessageContaining("delete the user");
         }
     }
 

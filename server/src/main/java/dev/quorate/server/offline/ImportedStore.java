@@ -119,12 +119,22 @@ public final class ImportedStore implements AutoCloseable {
     public void user(String name, String passwordHash, List<String> roles) {
         List<Bytes> granted = roles.stream().sorted().map(Bytes::utf8).toList();
         UserRecord user = new UserRecord(Bytes.utf8(name), Bytes.utf8(passwordHash), granted, null);
-        add(Buckets.AUTH_USERS, user.name(), user.encode());
+        add(Buckets.AUTH_USERS, keyOf("user", name), user.encode());
     }
 
     /** Adds a role. The permissions are sorted by first key. */
     public void role(String name, List<Permission> permissions) {
-        add(Buckets.AUTH_ROLES, Bytes.utf8(name), new RoleRecord(Bytes.utf8(name), permissions).encode());
+        add(Buckets.AUTH_ROLES, keyOf("role", name), new RoleRecord(Bytes.utf8(name), permissions).encode());
+    }
+
+    private static Bytes keyOf(String kind, String name) {
+        Bytes key = Bytes.utf8(name);
+        if (key.length() > Buckets.KEY_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the name of the " + kind + " \"" + name.substring(0, 20) + "...\" has " + key.length()
+                            + " bytes, the limit is " + Buckets.KEY_BYTES_MAX + ": delete the " + kind + " first");
+        }
+        return key;
     }
 
     /** Enables authentication. There must be a user {@code root} with the role {@code root}. */
