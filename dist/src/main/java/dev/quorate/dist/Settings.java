@@ -241,7 +241,7 @@ final class Settings {
                     warnings.add(flag.shownName() + " has no effect on the Java virtual machine;"
                             + " docs/maintenance.md names the alternative");
                 case IGNORED -> warnings.add(flag.shownName() + " has no effect; etcd ignores it too");
-                case SERVED -> {}
+                case SERVED, BUILT_IN -> {}
             }
         }
         DEPRECATED.keySet().stream()
