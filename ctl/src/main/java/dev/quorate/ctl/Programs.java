@@ -86,7 +86,8 @@ public final class Programs {
         add(root, "Key-value commands", KvCommands.all());
         add(root, "Key-value commands", List.of(LeaseCommands.create()));
         add(root, "Cluster maintenance commands", ClusterCommands.all());
-        add(root, "Cluster maintenance commands", List.of(SnapshotSave.group().add(OfflineCommands.snapshot(own))));
+        Command snapshot = SnapshotSave.group().add(OfflineCommands.snapshot(own));
+        add(root, "Cluster maintenance commands", List.of(own ? snapshot : snapshot.add(SnapshotSave.abbreviation())));
         add(root, "Cluster maintenance commands", List.of(OfflineCommands.migration()));
         add(root, "Concurrency commands", RecipeCommands.all());
         add(root, "Authentication commands", AuthCommands.all());

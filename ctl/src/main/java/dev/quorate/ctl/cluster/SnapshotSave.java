@@ -60,6 +60,13 @@ public final class SnapshotSave {
                         .runs(SnapshotSave::run));
     }
 
+    /** Creates the hidden command {@code s}. In etcdctl 3.7 it abbreviates {@code save}, the only subcommand there. */
+    public static Command abbreviation() {
+        return new Command("s <file>", "Saves a snapshot of one member to a file")
+                .hide()
+                .runs(SnapshotSave::run);
+    }
+
     private static void run(Arguments arguments, Console console) {
         if (arguments.count() != 1) {
             throw ExitException.badArguments("snapshot save expects one argument <filename>");

@@ -123,6 +123,7 @@ class DemoGuideIT {
         assertThat(run(plain, "etcdctl snapshot status $DIR/my.db").out()).matches("[0-9a-f]+, \\d+, \\d+, \\d+ kB\n");
         assertThat(run(plain, "etcdctl snapshot status $DIR/my.db -w json").out())
                 .matches(".*\"totalSize\":\\d+}\n");
+        assertThat(run(plain, "etcdctl snapshot s $DIR/abbreviated.db").out()).startsWith("Snapshot saved");
         assertFails(run(plain, "etcdctl snapshot status $DIR/missing.db"), 1, "no such file");
 
         String restore = "etcdctl snapshot restore $DIR/my.db --data-dir $DIR/new --name one --initial-cluster ";
