@@ -64,11 +64,13 @@ class MigrationModelTest {
     @Test
     void everyMemberHasTheDataOfTheModelOrIsUnchanged() throws IOException {
         for (int i = 0; i < HISTORIES; i++) {
-            V2History history = V2History.random(random, i % 6 == 5 ? ALL.subList(0, 5) : ALL, i % 3 == 1);
+            V2History start = V2History.random(random, i % 6 == 5 ? ALL.subList(0, 5) : ALL, i % 3 == 1);
+            V2History history = i % 6 == 0 ? start.plus(put("late", "1")) : start;
             Options options = Options.of(random);
             int secondTerm = random.nextInt(history.steps().size());
-            V2History lagging =
-                    history.prefix(1 + random.nextInt(history.steps().size()));
+            V2History lagging = i % 6 == 0
+                    ? start
+                    : start.prefix(1 + random.nextInt(start.steps().size()));
             try (MigratedCluster cluster = new MigratedCluster(work.resolve("history" + i))) {
                 EtcdFiles etcd = EtcdFiles.of(cluster.peerUrls());
                 etcd.write(cluster.data(0), 0, lagging, progress(lagging, secondTerm));
