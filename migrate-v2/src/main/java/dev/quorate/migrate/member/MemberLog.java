@@ -29,7 +29,9 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public final class MemberLog {
     private final Path snapshots;
-    private final WalContent content;
+    private final long snapshotIndex;
+    private final HardState state;
+    private final List<Long> laterTerms = new ArrayList<>(); // of the entries after the index
     private final List<Entry> v3Commands = new ArrayList<>();
     private final V2Member member;
     private long index;
@@ -37,8 +39,9 @@ public final class MemberLog {
 
     private MemberLog(SnapshotFiles files, WalContent content, Path log) throws IOException {
         this.snapshots = files.folder();
-        this.content = content;
-        index = content.snapshot().index();
+        this.snapshotIndex = content.snapshot().index();
+        this.state = content.state();
+        index = snapshotIndex;
         term = content.snapshot().term();
         V2Store store = index == 0 ? new V2Store() : files.read(content.snapshot());
         Membership members = new Membership(store);
@@ -48,6 +51,9 @@ public final class MemberLog {
                 if (replay.apply(entry) || entry.index() <= content.state().commit()) {
                     index = entry.index();
                     term = entry.term();
+                    laterTerms.clear();
+                } else {
+                    laterTerms.add(entry.term());
                 }
             } catch (RuntimeException e) {
                 throw new DamagedDataException(
@@ -91,8 +97,7 @@ public final class MemberLog {
 
     /** Returns the file of the v3 store: a received snapshot if the member was killed before it installed that. */
     public Optional<Path> database() {
-        Path received = snapshots.resolve(
-                String.format(Locale.ROOT, "%016x.snap.db", content.snapshot().index()));
+        Path received = snapshots.resolve(String.format(Locale.ROOT, "%016x.snap.db", snapshotIndex));
         return Optional.of(Files.exists(received) ? received : snapshots.resolve("db"))
                 .filter(Files::exists);
     }
@@ -104,12 +109,11 @@ public final class MemberLog {
      * @throws DamagedDataException if the log no longer has all of them
      */
     public List<Entry> v3CommandsAfter(long applied) {
-        long first = content.snapshot().index();
-        if (applied < first && (applied > 0 || !v3Commands.isEmpty())) {
+        if (applied < snapshotIndex && (applied > 0 || !v3Commands.isEmpty())) {
             throw new DamagedDataException(
                     snapshots.resolve("db"),
                     0,
-                    "the v3 store has applied entry " + applied + ", but the log begins after entry " + first);
+                    "the v3 store has applied entry " + applied + ", but the log begins after entry " + snapshotIndex);
         }
         return v3Commands.stream().filter(entry -> entry.index() > applied).toList();
     }
@@ -119,20 +123,14 @@ public final class MemberLog {
      * that of a member that was not migrated.
      */
     public MemberImport.LogEnd end() {
-        HardState state = content.state();
-        List<Long> laterTerms = content.entries().stream()
-                .filter(entry -> entry.index() > index)
-                .map(entry -> entry.term() + 1)
-                .toList();
-        return new MemberImport.LogEnd(index, term + 1, laterTerms, state.term() + 1, state.vote());
+        List<Long> later = laterTerms.stream().map(each -> each + 1).toList();
+        return new MemberImport.LogEnd(index, term + 1, later, state.term() + 1, state.vote());
     }
 
     /** Returns the number of migrated entries that the cluster may not have accepted. */
     public long unconfirmedEntries() {
         boolean alone =
                 member.members().stream().filter(each -> !each.learner()).count() == 1;
-        return alone
-                ? 0
-                : index - Math.max(content.state().commit(), content.snapshot().index());
+        return alone ? 0 : index - Math.max(state.commit(), snapshotIndex);
     }
 }
