@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -179,6 +180,45 @@ final class MigrationTest {
         assertThat(Files.readString(seen))
                 .startsWith("{\"key\":\"/\",\"dir\":true}{\"key\":\"/bare\",\"dir\":true,\"modifiedIndex\":")
                 .contains("{\"key\":\"/empty\",\"value\":\"\",\"modifiedIndex\":6,\"createdIndex\":6}");
+    }
+
+    private static KeyValue key(String name, long lease) {
+        return new KeyValue(Bytes.utf8(name), 7, 7, 1, Bytes.EMPTY, lease);
+    }
+
+    @Test
+    void keepsSeveralKeysOfOneRevision() throws IOException {
+        RecordedMember.unpack("log", folder);
+
+        Migration.of(folder, RecordedMember.CLOCK)
+                .transformer((nodes, keys) -> List.of(key("a", 0), key("b", 0)).forEach(keys))
+                .run(keys -> {});
+
+        assertThat(RecordedMember.keys(folder)).containsExactly(key("a", 0), key("b", 0));
+    }
+
+    @Test
+    void keepsTheOldMemberIfTheComparisonFails() throws IOException {
+        RecordedMember.unpack("log", folder);
+        Map<String, Bytes> before = files(folder);
+
+        assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
+                        .transformer((nodes, keys) -> keys.accept(key("a", 5)))
+                        .run(keys -> {}))
+                .hasMessageContaining("the lease of the key \"a\" does not exist");
+
+        assertThat(files(folder)).isEqualTo(before);
+    }
+
+    @Test
+    void countsTheUsersAndRolesOfTheResult() throws IOException {
+        RecordedMember.unpack("log", folder);
+
+        MigrationResult result =
+                Migration.of(folder, RecordedMember.CLOCK).auth(true).resultOfRun(keys -> {});
+
+        assertThat(result.counts()).isEqualTo(new MigrationResult.Counts(26, 26, 0, 0, 2, 2));
+        assertThat(result.hash()).isEqualTo(hash(folder));
     }
 
     @Test
