@@ -45,19 +45,35 @@ class StandardInputTest {
     }
 
     @Test
+    void acceptsAnEmptyLineAsPasswordWithAWarning() {
+        String warning = "warning: the first line of standard input is blank, so the password is empty\n";
+        assertThat(ctl.run("user add root --interactive=false", "\n"))
+                .isEqualTo(new Program(0, "User root created\n", warning));
+        ctl.run("user grant-role root root", "");
+        ctl.run("user add changed:old", "");
+        assertThat(ctl.run("user passwd changed --interactive=false", " \r\n"))
+                .isEqualTo(new Program(0, "Password updated\n", warning));
+        assertThat(ctl.run("user passwd root --interactive=false", "").exitCode())
+                .isEqualTo(128);
+        ctl.run("auth enable", "");
+
+        assertThat(member.auth().authenticate("root", "").join().token()).isNotEmpty();
+    }
+
+    @Test
     void storesNoPasswordThatWasNotRead() throws IOException {
         InputStream closed = InputStream.nullInputStream();
         closed.close();
         assertThat(ctl.run("user add u --interactive=false", closed).err()).startsWith("Error: read /dev/stdin: ");
         for (byte[] input : List.of(
                 new byte[0],
-                " \r\n".getBytes(StandardCharsets.UTF_8),
+                "\ufeff".getBytes(StandardCharsets.UTF_8),
                 "café\n".getBytes(StandardCharsets.ISO_8859_1),
                 "tulip".getBytes(StandardCharsets.UTF_16),
                 "tulip".getBytes(StandardCharsets.UTF_16LE))) {
             assertThat(ctl.run("user add u --interactive=false", new ByteArrayInputStream(input))
                             .err())
-                    .containsPattern("empty password|UTF-8");
+                    .containsPattern("input is empty|UTF-8");
         }
         assertThat(member.auth().userList().join().names()).isEmpty();
     }

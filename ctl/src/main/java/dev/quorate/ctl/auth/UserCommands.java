@@ -5,6 +5,7 @@ import dev.quorate.api.model.AuthNamesResponse;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
 import dev.quorate.ctl.client.AuthCalls;
+import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -76,16 +77,24 @@ final class UserCommands {
         return new AuthUserAddRequest(name.substring(0, colon), name.substring(colon + 1), false);
     }
 
-    /** Reads a new password. Unlike etcdctl, refuses an empty one: it is the result of a missing secret. */
     private static String password(Arguments arguments, Console console) {
-        String password = arguments.bool(INTERACTIVE.name())
-                ? askTwice(arguments.text(0), console)
-                : console.readPassword().strip();
-        if (password.isEmpty()) {
-            throw ExitException.badArguments("empty password: the first line of standard input must contain it");
-        }
+        String password =
+                arguments.bool(INTERACTIVE.name()) ? askTwice(arguments.text(0), console) : firstLine(console);
         if (password.indexOf('\ufffd') >= 0 || password.indexOf('\0') >= 0) {
             throw ExitException.badArguments("the password is not UTF-8 text: convert it with iconv -t UTF-8");
+        }
+        return password;
+    }
+
+    /** Unlike etcdctl, refuses an input without any line: it is the result of a missing secret. */
+    private static String firstLine(Console console) {
+        String line = console.readLine();
+        if (line == null) {
+            throw ExitException.badArguments("standard input is empty: its first line must contain the password");
+        }
+        String password = ByteText.decode(line).strip();
+        if (password.isEmpty()) {
+            console.err().println("warning: the first line of standard input is blank, so the password is empty");
         }
         return password;
     }

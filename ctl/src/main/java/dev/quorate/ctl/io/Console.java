@@ -91,7 +91,8 @@ public record Console(
         for (; next >= 0 && next != '\n'; next = readByte()) {
             read.append((char) next);
         }
-        String line = read.toString();
+        String mark = ByteText.encode("\ufeff");
+        String line = read.substring(read.indexOf(mark) == 0 ? mark.length() : 0);
         if (line.startsWith("\u00ff\u00fe") || line.startsWith("\u00fe\u00ff")) {
             throw new ExitException(
                     ExitException.INVALID_INPUT, "standard input is UTF-16: convert it with iconv -f UTF-16 -t UTF-8");
@@ -104,8 +105,7 @@ public record Console(
         if (next < 0 && (needsEnd || line.isEmpty())) {
             return null;
         }
-        String mark = ByteText.encode("\ufeff");
-        return line.substring(line.startsWith(mark) ? mark.length() : 0, line.length() - (line.endsWith("\r") ? 1 : 0));
+        return line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
     }
 
     private int readByte() {

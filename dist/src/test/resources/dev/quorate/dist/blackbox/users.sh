@@ -29,7 +29,7 @@ etcdctl user list
 etcdctl user add ann:secret
 etcdctl user add ann:other
 etcdctl user add bob --new-user-password=secret
-etcdctl user add empty:
+echo | etcdctl user add empty --interactive=false
 etcdctl user add machine --no-password
 etcdctl user add ""
 etcdctl user add :secret
@@ -49,7 +49,7 @@ etcdctl user delete empty
 echo changed | etcdctl user passwd bob --interactive=false
 echo changed | etcdctl user passwd nobody --interactive=false
 echo changed | etcdctl user passwd machine --interactive=false
-printf 'unended' | etcdctl user passwd jürgen --interactive=false
+printf '' | etcdctl user passwd jürgen --interactive=false
 
 # Roles and permissions.
 etcdctl role list
