@@ -77,7 +77,7 @@ final class ImportCommand {
 
     private static void run(Arguments arguments, Console console) throws IOException {
         if (arguments.count() != 0) {
-            throw ExitException.badArguments("import command accepts no arguments");
+            throw ExitException.badArguments("import command accepts no arguments; to read a file, run import < FILE");
         }
         boolean yaml = ExportCommand.isYaml(arguments);
         boolean dryRun = arguments.bool("dry-run");
