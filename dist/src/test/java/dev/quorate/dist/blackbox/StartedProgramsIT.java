@@ -189,6 +189,13 @@ class StartedProgramsIT {
     }
 
     @Test
+    void keepsTheLogOfTheCollectorOutOfStandardOutput() throws Exception {
+        Program result = run("JAVA_TOOL_OPTIONS='-verbose:gc -XX:+PrintGCDetails' \"$0\" put logged value");
+
+        assertThat(result.out()).as(result.err()).isEqualTo("OK\n");
+    }
+
+    @Test
     void worksInPoorSurroundings() throws Exception {
         Program result = run("mkdir gone; cd gone; rmdir ../gone; ulimit -v 2000000; export JAVA_HOME='"
                 + System.getProperty("java.home") + "' JDK_JAVA_OPTIONS=-XX:+UseParallelGC _JAVA_OPTIONS=-XX:+UseG1GC;"
