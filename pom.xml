@@ -311,6 +311,7 @@
                 <dependency>org.assertj:assertj-core</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
                 <dependency>io.netty:netty-tcnative-boringssl-static</dependency> <!-- a native library -->
+                <dependency>dev.quorate:quorate-snapshot-bbolt</dependency> <!-- for the programs of old releases that dist runs -->
               </ignoredUnusedDeclaredDependencies>
               <ignoredUsedUndeclaredDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
