@@ -53,11 +53,12 @@ class OfferedApiTest {
     }
 
     private static boolean isOffered(Class<?> type) {
-        API mark = type.getAnnotation(API.class);
-        if (!Modifier.isPublic(type.getModifiers()) || (mark != null && mark.status() == API.Status.INTERNAL)) {
+        if (!Modifier.isPublic(type.getModifiers()) || Signatures.isInternal(type)) {
             return false;
         }
-        return type.getEnclosingClass() == null ? mark != null : isOffered(type.getEnclosingClass());
+        return type.getEnclosingClass() == null
+                ? type.isAnnotationPresent(API.class)
+                : isOffered(type.getEnclosingClass());
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.api;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -16,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /**
  * States what a type offers to programs, one fact per line. A program keeps working, as source and as compiled classes,
@@ -83,9 +85,16 @@ final class Signatures {
         return Stream.of(methods(type), Arrays.stream(type.getFields()), Arrays.stream(type.getDeclaredConstructors()))
                 .<Member>flatMap(members -> members)
                 .filter(member -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
-                .filter(member -> !member.isSynthetic() && isOurs(member.getDeclaringClass()))
+                .filter(member -> !member.isSynthetic()
+                        && !isInternal((AnnotatedElement) member)
+                        && isOurs(member.getDeclaringClass()))
                 .filter(member -> !(member instanceof Method method
                         && OF_OBJECT.contains(method.getName() + parameters(method.getParameterTypes()))));
+    }
+
+    static boolean isInternal(AnnotatedElement element) {
+        API mark = element.getAnnotation(API.class);
+        return mark != null && mark.status() == API.Status.INTERNAL;
     }
 
     private static boolean isOurs(Class<?> type) {

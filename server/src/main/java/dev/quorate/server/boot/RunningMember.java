@@ -168,6 +168,7 @@ public final class RunningMember implements AutoCloseable {
      *     leader; otherwise they are refused
      * @throws BootException if the member cannot start; everything it had opened is closed again
      */
+    @API(status = API.Status.INTERNAL)
     public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
         RunningMember running = new RunningMember(config, metrics, discardV2Data);
         try {
