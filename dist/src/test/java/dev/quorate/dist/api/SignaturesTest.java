@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.junit.jupiter.api.Test;
 
 /** Shows which changes of a type the check of the API reports. */
@@ -43,6 +44,11 @@ class SignaturesTest {
         }
     }
 
+    public interface WithInternal {
+        @API(status = API.Status.INTERNAL)
+        List<String> read(String name);
+    }
+
     private static List<String> brokenBy(Class<?> next) {
         return Signatures.of(Released.class).stream()
                 .filter(fact -> !Signatures.holds(fact, Signatures.of(next)))
@@ -62,7 +68,8 @@ class SignaturesTest {
 
     @Test
     void reportsChangesThatBreakCallers() {
-        for (Class<?> next : List.of(WithVarargs.class, WithOtherElements.class, WithCheckedException.class)) {
+        for (Class<?> next :
+                List.of(WithVarargs.class, WithOtherElements.class, WithCheckedException.class, WithInternal.class)) {
             assertThat(brokenBy(next)).contains(".read(String): List<String>");
         }
     }
