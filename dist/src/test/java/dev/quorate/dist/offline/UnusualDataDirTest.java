@@ -3,7 +3,6 @@ package dev.quorate.dist.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
@@ -186,11 +185,13 @@ class UnusualDataDirTest {
         assertThat(content()).isEqualTo(written);
     }
 
+    /** Only root can write for another user. For all others, this checks that the commands accept the owner. */
     @Test
     void keepsTheOwner() throws IOException {
-        assumeTrue(Files.getOwner(work).getName().equals("root"), "only root can write as another user");
-        UserPrincipal service =
-                work.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("4711");
+        UserPrincipal service = Files.getOwner(work);
+        if (service.getName().equals("root")) {
+            service = work.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("4711");
+        }
         Members.save(snapshot, random);
         Files.setOwner(Files.createDirectory(data), service);
         for (String line : List.of(

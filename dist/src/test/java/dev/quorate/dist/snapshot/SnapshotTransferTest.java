@@ -499,6 +499,13 @@ class SnapshotTransferTest {
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("rejected the snapshot at index " + mark.index());
             }
+            for (int page = 3; page < whole.length / 4096; page++) { // the trees follow the free list
+                byte[] damaged = whole.clone();
+                damaged[page * 4096 + random.nextInt(4096 - 8)] ^= 0x40; // mostly in a value
+                assertThatThrownBy(() ->
+                                target.machine.receiveSnapshot(state.snapshot(), new ByteArrayInputStream(damaged)))
+                        .hasMessageContaining("is damaged");
+            }
             assertThatThrownBy(() -> target.machine.receiveSnapshot(
                             state.snapshot(), new ByteArrayInputStream(whole, 0, whole.length - 4096)))
                     .isInstanceOf(IOException.class);
