@@ -7,6 +7,7 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
@@ -89,7 +90,10 @@ public final class DurableFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Makes the entries of a directory durable, even if the thread is interrupted. */
+    /**
+     * Makes the entries of a directory durable, even if the thread is interrupted. Skips a directory that the process
+     * may write to but not read.
+     */
     public static void syncDirectory(Path folder) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
@@ -97,6 +101,8 @@ public final class DurableFiles {
                 try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
                     entries.force(true);
                     done = true;
+                } catch (AccessDeniedException e) {
+                    return; // a sync needs a descriptor, and that needs the permission to read
                 } catch (ClosedByInterruptException e) {
                     interrupted |= Thread.interrupted();
                 }

@@ -88,6 +88,21 @@ class DurableFilesTest {
         }
     }
 
+    /** A drop directory for snapshots has such permissions. They do not restrict root. */
+    @Test
+    void writesToADirectoryThatCannotBeListed() throws IOException {
+        assumeTrue(disk.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("-wx------"));
+        try {
+            DurableFiles.write(disk.resolve("file"), new byte[] {1});
+            DurableFiles.createPrivateDirectories(disk.resolve("folder"));
+        } finally {
+            DurableFiles.makeDirectoryPrivate(disk);
+        }
+
+        assertThat(names(disk)).containsExactlyInAnyOrder("file", "folder");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"disk", "windows"})
     void replacesAFileAndLeavesNoOtherOne(String system) throws IOException {
