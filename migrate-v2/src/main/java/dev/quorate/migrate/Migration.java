@@ -202,6 +202,10 @@ public final class Migration {
     }
 
     private MemberLog read() {
+        if (!prefix.isEmpty() && prefix.at(0) != '/') {
+            throw new IllegalArgumentException(
+                    "the prefix " + prefix.toUtf8() + " matches no key: v2 keys begin with a slash");
+        }
         V2Source found = new V2Source(source, logFolder());
         found.requireStopped();
         if (target != null && Files.exists(target.resolve("member"))) {

@@ -206,6 +206,11 @@ final class V2MigrationCommand {
         if (!omitted.isEmpty()) {
             console.err().println("not migrated: " + String.join(", ", omitted) + " (--report lists them)");
         }
+        if (arguments.bytes("prefix").length() > 1) {
+            console.err()
+                    .println("warning: v2 keys without the prefix " + arguments.text("prefix")
+                            + " are only in the old data");
+        }
         if (report.count(Reason.HIDDEN) > 0) {
             console.err().println("warning: hidden keys are only in the old data; --with-hidden migrates them");
         }

@@ -101,8 +101,7 @@ record EtcdFiles(List<Member> members) {
             log.append(entries, new HardState(term, 0, members.size() + (long) progress.committed()));
             if (progress.snapshot() > 0) {
                 Entry last = entries.get(members.size() + progress.snapshot() - 1);
-                ConfState voters = ConfState.of(members.stream().map(Member::id).toList(), List.of());
-                log.snapshot(new SnapshotMark(last.index(), last.term(), voters));
+                log.snapshot(new SnapshotMark(last.index(), last.term(), ConfState.EMPTY)); // etcd 3.5 adds members
             }
         }
         try (Stream<Path> files = Files.list(wal)) {

@@ -115,6 +115,23 @@ class V2DataTest {
     }
 
     @Test
+    void startsOnAStoreThatEndsAtASnapshotRecordWithoutMembers() throws IOException {
+        V2History history = V2History.of(put("k", "v3"));
+        EtcdFiles.single().write(data(), 0, history, Progress.inSnapshot(history));
+
+        assertThat(content(null)).containsKey("k");
+    }
+
+    @Test
+    void warnsOfKeysOutsideThePrefix() throws IOException {
+        write(false);
+
+        assertThat(lines.run(MIGRATE + " --prefix=/nte", data()))
+                .startsWith("0 ")
+                .contains("v2 keys without the prefix /nte are only in the old data");
+    }
+
+    @Test
     void refusesTheLogThatAMigrationHasReplaced() throws IOException {
         write(false);
         Path old = Files.move(data().resolve("member/wal"), work.resolve("wal"));
@@ -135,6 +152,7 @@ class V2DataTest {
     @CsvSource({
         "--no-ttl --ttl=lease, contradicts",
         "--ttl=lease --transformer=cat, no effect",
+        "--prefix=net, begin with a slash",
         "--report=DIR/missing/report, cannot write",
         "--dry-run --storage=memory, does not persist",
         "--dry-run --to=DIR, contains a member"

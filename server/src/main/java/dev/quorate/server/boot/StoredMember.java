@@ -13,6 +13,7 @@ import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
@@ -163,6 +164,12 @@ record StoredMember(
             if (again.identity().equals(identity())) {
                 return RaftBootstrap.of(again);
             }
+        }
+        SnapshotMark mark = log.snapshot();
+        if (applied > 0 && applied == mark.index() && mark.confState().equals(ConfState.EMPTY)) {
+            // The snapshot records of etcd 3.4 name no members, and a member without them holds no election.
+            mark = new SnapshotMark(mark.index(), mark.term(), stored);
+            log = new WalContent(log.memberId(), log.clusterId(), mark, log.entries(), log.state(), log.end());
         }
         return config.cluster().forceNew() ? RaftBootstrap.alone(log, applied, stored) : RaftBootstrap.of(log);
     }
