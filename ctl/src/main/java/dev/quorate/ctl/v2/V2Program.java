@@ -47,7 +47,10 @@ public final class V2Program {
                 .inheritedFlags(V2Session.flags())
                 .add(KeyCommands.all());
         GoFlagLine parsed = new GoFlagLine(root, words);
-        if (!parsed.isKnown() && v3.hasCommand(words)) {
+        Program v2 = new Program(root);
+        List<String> name = List.of(parsed.command());
+        boolean onlyV3 = !v2.hasCommand(name) && v3.hasCommand(name);
+        if (onlyV3 || (!parsed.isKnown() && v3.hasCommand(words))) {
             return OptionalInt.empty();
         }
         String replacement = NOT_OFFERED.get(parsed.command());
@@ -57,6 +60,6 @@ public final class V2Program {
                             + replacement);
             return OptionalInt.of(ExitException.FAILED);
         }
-        return OptionalInt.of(new Program(root).run(parsed.words(), console));
+        return OptionalInt.of(v2.run(parsed.words(), console));
     }
 }

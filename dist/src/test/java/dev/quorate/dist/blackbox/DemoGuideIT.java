@@ -211,6 +211,7 @@ class DemoGuideIT {
         assertThat(run(plain, "ETCDCTL_API=2 etcdctl get kep --prefix").out()).isEqualTo("kept\nvalue\n");
         assertThat(run(plain, "ETCDCTL_API=2 quoratectl get kept").out()).isEqualTo("kept\nvalue\n");
         assertThat(run(plain, "ETCDCTL_API=2 etcdctl member list").out()).contains("started");
+        assertFails(run(plain, "ETCDCTL_API=2 etcdctl --no-sync member list"), 1, "uses the v3 API");
         assertFails(run(plain, V2 + "backup --data-dir x"), 1, "the v2 command backup is not offered");
         assertFails(run(plain, V2 + "-D example.invalid get foo"), 1, "--discovery-srv is not offered");
     }
