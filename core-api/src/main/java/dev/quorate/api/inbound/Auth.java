@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages users, roles and permissions, and authenticates users.
  *
- * <p>While authentication is enabled, all methods except {@link #status} and {@link #authenticate} require the role
- * {@code root}, with two exceptions: users can read their own roles, and the permissions of these roles.
+ * <p>While authentication is enabled, all methods except {@link #status}, {@link #localStatus} and
+ * {@link #authenticate} require the role {@code root}, with two exceptions: users can read their own roles, and the
+ * permissions of these roles.
  *
  * <p>Methods return at once and do not throw. The returned futures fail with
  * {@link dev.quorate.api.error.EtcdException} for expected outcomes. They are completed on a thread of the member, so a
@@ -47,6 +48,17 @@ public interface Auth {
      * @return the response
      */
     CompletableFuture<AuthStatusResponse> status();
+
+    /**
+     * Returns whether authentication is enabled, and the auth revision, as far as this member has applied them. Unlike
+     * {@link #status}, it needs no leader, ignores the caller and is not audited. It may lack changes that other
+     * members have acknowledged.
+     *
+     * @return the response. An implementation without a state of its own, such as a proxy, returns {@link #status}
+     */
+    default CompletableFuture<AuthStatusResponse> localStatus() {
+        return status();
+    }
 
     /**
      * Logs a user in.

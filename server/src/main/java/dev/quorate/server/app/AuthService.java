@@ -95,7 +95,16 @@ final class AuthService implements Auth {
 
     @Override
     public CompletableFuture<AuthStatusResponse> status() {
-        return query((state, caller) -> new AuthStatusResponse(header.get(), state.enabled(), state.revision()));
+        return query((state, caller) -> statusOf(state));
+    }
+
+    @Override
+    public CompletableFuture<AuthStatusResponse> localStatus() {
+        return CompletableFuture.completedFuture(statusOf(auth.state()));
+    }
+
+    private AuthStatusResponse statusOf(AuthState state) {
+        return new AuthStatusResponse(header.get(), state.enabled(), state.revision());
     }
 
     @Override

@@ -44,6 +44,11 @@ record AuditedAuth(Auth auth, CallAudit audit) implements Auth {
     }
 
     @Override
+    public CompletableFuture<AuthStatusResponse> localStatus() {
+        return auth.localStatus();
+    }
+
+    @Override
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
         return audit.change(
                 Subject.ofNames(SERVICE + "Authenticate", name),

@@ -10,6 +10,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.AuthStatusResponse;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -73,6 +74,16 @@ class LoginTest {
         fails(with("").auth().authenticate("root", "1234"), EtcdError.AUTH_FAILED);
         fails(with("").auth().authenticate("nobody", "123"), EtcdError.AUTH_FAILED);
         fails(with("").auth().authenticate("machine", ""), EtcdError.NO_PASSWORD_USER);
+    }
+
+    @Test
+    void tellsTheLocalStatusAtOnceAndToAnyCaller() {
+        assertThat(get(with("").auth().localStatus()).enabled()).isFalse();
+        get(all.auth().enable());
+        AuthStatusResponse confirmed = get(all.auth().status());
+        assertThat(confirmed.enabled()).isTrue();
+        fails(with("invalid").auth().status(), EtcdError.INVALID_AUTH_TOKEN);
+        assertThat(with("invalid").auth().localStatus()).isCompletedWithValue(confirmed);
     }
 
     @Test
