@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.mutation;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Checks that a parser throws only its declared exception, and that its work is in proportion to its input.
+ *
+ * <p>Inputs are strings of the characters 0 to 255. A parser of bytes converts them with {@link #bytes}. The property
+ * {@code quorate.seed} repeats a run, and {@code quorate.mutations} sets its length. Not thread-safe.
+ */
+public final class Mutations {
+    /** Parser under test. It runs on the calling thread. */
+    @FunctionalInterface
+    public interface Parser {
+        /** Parses one input, and may check the result. */
+        void parse(String input) throws Exception;
+    }
+
+    private static final int COUNT = Integer.getInteger("quorate.mutations", 3000);
+    private static final int EDITS_MAX = 4;
+    private static final int SHOWN_CHARS_MAX = 300;
+    private static final String SYNTAX = "\0\t\n\r \"#%&'+,-./0129:;=?@[\\]e{}\177\200\303\377";
+    private static final List<String> NUMBERS =
+            List.of("-1", "2147483648", "9223372036854775808", "18446744073709551616", "1e2147483647");
+
+    /** Leaves room for objects per character. Quadratic copying of 10 kB exceeds it already. */
+    private static final long ALLOCATED_PER_CHAR_MAX = 1000;
+
+    /** Covers classes that the first input loads. */
+    private static final long ALLOCATED_BASE_MAX = 16 << 20;
+
+    private final long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
+    private final Random random = new Random(seed);
+    private final Class<? extends Exception> declared;
+    private final Parser parser;
+
+    /** Creates the checks for a parser that refuses invalid input with the {@code declared} exception. */
+    public Mutations(Class<? extends Exception> declared, Parser parser) {
+        this.declared = declared;
+        this.parser = parser;
+    }
+
+    /** Returns one byte for each character of an input. */
+    public static byte[] bytes(String input) {
+        return input.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Parses valid inputs, which must be accepted, and then random changes of them. */
+    public void checkMutationsOf(String... valid) {
+        for (String input : valid) {
+            if (!accepts(input)) {
+                throw new AssertionError("a valid input is refused: " + shown(input));
+            }
+        }
+        for (int i = 0; i < COUNT; i++) {
+            StringBuilder input = new StringBuilder(valid[random.nextInt(valid.length)]);
+            for (int edits = 1 + random.nextInt(EDITS_MAX); edits > 0; edits--) {
+                edit(input, valid[random.nextInt(valid.length)]);
+            }
+            accepts(input.toString());
+        }
+    }
+
+    /**
+     * Parses an input of up to {@code length} characters: a start, a unit as often as it fits, and an end. Work is
+     * measured as allocated bytes; a slow loop that allocates nothing is left to the timeout of the test.
+     *
+     * @return whether the parser accepted the input
+     */
+    public boolean checkLargest(int length, String start, String unit, String end) {
+        String input = start + unit.repeat((length - start.length() - end.length()) / unit.length()) + end;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        boolean accepted = accepts(input);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        if (allocated > ALLOCATED_BASE_MAX + ALLOCATED_PER_CHAR_MAX * input.length()) {
+            throw new AssertionError(allocated + " bytes were allocated for " + shown(input));
+        }
+        return accepted;
+    }
+
+    private void edit(StringBuilder input, String other) {
+        int from = random.nextInt(input.length() + 1);
+        int to = Math.min(input.length(), from + random.nextInt(8));
+        switch (random.nextInt(8)) {
+            case 0 -> input.delete(from, to);
+            case 1 -> input.setLength(from);
+            case 2 -> input.insert(from, (char) random.nextInt(256));
+            case 3 -> input.insert(from, SYNTAX.charAt(random.nextInt(SYNTAX.length())));
+            case 4 -> input.replace(from, from + 1, String.valueOf(SYNTAX.charAt(random.nextInt(SYNTAX.length()))));
+            case 5 -> input.replace(from, to, NUMBERS.get(random.nextInt(NUMBERS.size())));
+            case 6 -> input.insert(from, input.substring(from, to).repeat(1 + random.nextInt(20)));
+            default -> input.replace(from, to, other.substring(random.nextInt(other.length() + 1)));
+        }
+    }
+
+    private boolean accepts(String input) {
+        try {
+            parser.parse(input);
+            return true;
+        } catch (Exception | StackOverflowError | AssertionError e) {
+            if (declared.isInstance(e)) {
+                return false;
+            }
+            throw new AssertionError("-Dquorate.seed=" + seed + ": " + shown(input), e);
+        }
+    }
+
+    private static String shown(String input) {
+        StringBuilder shown = new StringBuilder("\"");
+        input.chars()
+                .limit(SHOWN_CHARS_MAX)
+                .forEach(c -> shown.append(
+                        c >= ' ' && c <= '~'
+                                ? Character.toString(c)
+                                : "\\x" + HexFormat.of().toHexDigits((byte) c)));
+        return shown + "\" (" + input.length() + " characters)";
+    }
+}
