@@ -72,7 +72,7 @@ class ArchitectureTest {
     private static Stream<Line> core() {
         return Stream.of(
                 new Line(List.of(BYTES), List.of(), 4),
-                new Line(List.of(API), List.of(), 80),
+                new Line(List.of(API), List.of("javax.security.auth.x500"), 80),
                 new Line(List.of(FILES), List.of(), 1),
                 new Line(CORE, List.of(API), 60),
                 new Line(List.of(SPI), List.of(BYTES, URLS), 12),
@@ -183,8 +183,6 @@ class ArchitectureTest {
                                 "io.grpc..",
                                 "io.netty..",
                                 "com.google.protobuf..",
-                                "javax.naming..",
-                                "javax.security.auth.x500",
                                 "com.sun.management"),
                         25),
                 new Line(
@@ -266,14 +264,7 @@ class ArchitectureTest {
                         12),
                 new Line(
                         List.of("dev.quorate.proxy"),
-                        List.of(
-                                API,
-                                SLF4J,
-                                "dev.quorate.proxy.cluster",
-                                "dev.quorate.proxy.service",
-                                "io.netty..",
-                                "javax.naming..",
-                                "javax.security.auth.x500"),
+                        List.of(API, SLF4J, "dev.quorate.proxy.cluster", "dev.quorate.proxy.service", "io.netty.."),
                         5),
                 new Line(
                         List.of("dev.quorate.dist"),

@@ -2,6 +2,7 @@
 package dev.quorate.proxy;
 
 import dev.quorate.api.security.CertificateRules;
+import dev.quorate.api.security.CommonName;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
@@ -9,8 +10,6 @@ import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
 import org.apiguardian.api.API;
 
 /** Certificates for connections to the members. */
@@ -41,23 +40,10 @@ public final class MemberTls {
                 !verified));
         String alias = tls.keys().chooseEngineClientAlias(KEY_TYPES, null, null);
         X509Certificate[] chain = alias == null ? null : tls.keys().getCertificateChain(alias);
-        String name = chain == null ? "" : commonName(chain[0]);
+        String name = chain == null ? "" : CommonName.of(chain[0]);
         if (!name.isEmpty()) {
             throw new IOException("cert has non empty Common Name (" + name + "): " + certFile);
         }
         return tls;
-    }
-
-    private static String commonName(X509Certificate certificate) throws IOException {
-        try {
-            return new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                            .map(part -> String.valueOf(part.getValue()))
-                            .findFirst()
-                            .orElse("");
-        } catch (InvalidNameException e) {
-            throw new IOException("x509: malformed subject", e);
-        }
     }
 }

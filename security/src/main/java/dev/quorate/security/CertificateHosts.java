@@ -9,10 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.x500.RDN;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.style.BCStyle;
 
 /**
  * Hosts that a certificate is valid for: its subject alternative names. The common name is ignored.
@@ -48,15 +44,6 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
             }
         }
         return new CertificateHosts(names, addresses);
-    }
-
-    /** Returns the common name of a certificate; empty if there is none. Like Go, prefers the last one. */
-    static String commonName(X509Certificate certificate) {
-        RDN[] names = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded())
-                .getRDNs(BCStyle.CN);
-        return names.length > 0 && names[names.length - 1].getFirst().getValue() instanceof ASN1String name
-                ? name.getString()
-                : "";
     }
 
     static boolean isAddress(String host) {

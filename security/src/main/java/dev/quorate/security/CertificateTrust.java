@@ -2,6 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.security.CertificateRules;
+import dev.quorate.api.security.CommonName;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -78,8 +79,7 @@ final class CertificateTrust extends X509ExtendedTrustManager {
     }
 
     private void checkRules(X509Certificate certificate) throws CertificateException {
-        boolean allowed = (rules.commonNames().isEmpty()
-                        || rules.commonNames().contains(CertificateHosts.commonName(certificate)))
+        boolean allowed = (rules.commonNames().isEmpty() || rules.commonNames().contains(CommonName.of(certificate)))
                 && (rules.hosts().isEmpty() || isValidForOneOf(certificate));
         if (!allowed) {
             throw new CertificateException("client certificate authentication failed");

@@ -128,6 +128,15 @@ class CertificateTrustTest {
     }
 
     @Test
+    void findsTheCommonNameAmongSeveralAttributesOfAPart() {
+        CertificateRules rules = rules(List.of("peer"), List.of(), false);
+        accepts(settings(rules, "", authority.issue("member", localhost().subject("C=US+CN=peer"))));
+        refuses(
+                settings(rules, "", authority.issue("member", localhost().subject("O=peer+CN=stranger"))),
+                "client certificate authentication failed");
+    }
+
+    @Test
     void checksClientAddressesOnlyIfConfigured() {
         TestCertificate certificate = authority.issue("member", localhost().addresses("10.9.9.8"));
         TlsSettings checked = settings(rules(List.of(), List.of(), true), "", certificate);

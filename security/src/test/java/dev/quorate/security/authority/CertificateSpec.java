@@ -12,7 +12,7 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 public final class CertificateSpec {
     private static final int SIGNATURES = KeyUsage.digitalSignature | KeyUsage.keyEncipherment;
 
-    final String commonName;
+    String subject;
     final List<GeneralName> hosts = new ArrayList<>();
     final List<KeyPurposeId> purposes =
             new ArrayList<>(List.of(KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth));
@@ -23,12 +23,18 @@ public final class CertificateSpec {
     String signature = "SHA256withECDSA";
 
     private CertificateSpec(String commonName) {
-        this.commonName = commonName;
+        this.subject = "CN=" + commonName;
     }
 
     /** Creates a specification: valid now, for clients and servers, without host names. */
     public static CertificateSpec named(String commonName) {
         return new CertificateSpec(commonName);
+    }
+
+    /** Replaces the subject, such as {@code C=US+CN=name}; may be empty. */
+    public CertificateSpec subject(String name) {
+        subject = name;
+        return this;
     }
 
     /** Adds host names, the first label of which may be {@code *}. */

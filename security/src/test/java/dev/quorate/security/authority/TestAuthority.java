@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -58,7 +59,7 @@ public final class TestAuthority {
     public static TestAuthority create(Path folder, CertificateSpec spec) {
         KeyPair keys = newKeys("EC");
         spec.usage(KeyUsage.keyCertSign | KeyUsage.cRLSign);
-        X500Name name = new X500Name("CN=" + spec.commonName);
+        X500Name name = subjectOf(spec);
         return new TestAuthority(folder, keys, sign(spec, keys, name, keys, BigInteger.ONE, true), List.of());
     }
 
@@ -90,7 +91,7 @@ public final class TestAuthority {
     /** Creates a certificate that no authority has signed. */
     public static TestCertificate selfSigned(Path folder, String name, CertificateSpec spec) {
         KeyPair pair = newKeys("EC");
-        X500Name subject = new X500Name("CN=" + spec.commonName);
+        X500Name subject = subjectOf(spec);
         X509CertificateHolder signed = sign(spec, pair, subject, pair, BigInteger.TEN, false);
         return new TestAuthority(folder, pair, signed, List.of()).write(name, pair, List.of(signed), BigInteger.TEN);
     }
@@ -132,6 +133,10 @@ public final class TestAuthority {
         return path;
     }
 
+    private static X500Name subjectOf(CertificateSpec spec) {
+        return spec.subject.isEmpty() ? new X500Name(new RDN[0]) : new X500Name(spec.subject);
+    }
+
     private BigInteger nextSerial() {
         return BigInteger.valueOf(serial++);
     }
@@ -159,7 +164,7 @@ public final class TestAuthority {
                 serial,
                 Date.from(now.plus(spec.start)),
                 Date.from(now.plus(spec.end)),
-                new X500Name("CN=" + spec.commonName),
+                subjectOf(spec),
                 subject.getPublic());
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.security.CommonName;
 import io.grpc.Attributes;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionCaller {
     private static final Attributes.Key<Caller> KEY = Attributes.Key.create("dev.quorate.caller");
     private static final Caller UNKNOWN = Caller.client("", "", "");
-    private static final String COMMON_NAME = "CN=";
 
     private ConnectionCaller() {}
 
@@ -50,53 +51,16 @@ final class ConnectionCaller {
                         .build());
     }
 
-    private static String certificateName(@Nullable SslHandler tls) {
+    /** Returns the common name in the certificate of a client; empty if it has none. */
+    static String certificateName(@Nullable SslHandler tls) {
         if (tls == null) {
             return "";
         }
         try {
-            return commonName(tls.engine().getSession().getPeerPrincipal().getName());
+            return CommonName.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
             return ""; // the client has sent no certificate
         }
-    }
-
-    /**
-     * Returns the common name in the text form of a distinguished name.
-     *
-     * @param distinguishedName name as defined by RFC 2253, such as {@code CN=client,O=Example\, Inc.}
-     * @return the first common name; empty if there is none. RFC 2253 reverses the order of the certificate, so this is
-     *     its last one, which is the one that Go uses
-     */
-    static String commonName(String distinguishedName) {
-        int start = 0;
-        while (start < distinguishedName.length()) {
-            int end = start;
-            while (end < distinguishedName.length() && ",+".indexOf(distinguishedName.charAt(end)) < 0) {
-                end += distinguishedName.charAt(end) == '\\' ? 2 : 1;
-            }
-            if (distinguishedName.startsWith(COMMON_NAME, start)) {
-                return unescape(distinguishedName.substring(start + COMMON_NAME.length(), end));
-            }
-            start = end + 1;
-        }
-        return "";
-    }
-
-    private static String unescape(String value) {
-        StringBuilder plain = new StringBuilder(value.length());
-        for (int i = 0; i < value.length(); i++) {
-            char part = value.charAt(i);
-            if (part != '\\') {
-                plain.append(part);
-            } else if (Character.digit(value.charAt(i + 1), 16) < 0) {
-                plain.append(value.charAt(++i));
-            } else {
-                plain.append((char) Integer.parseInt(value, i + 1, i + 3, 16));
-                i += 2;
-            }
-        }
-        return plain.toString();
     }
 
     private static String textOf(@Nullable SocketAddress address) {

@@ -19,16 +19,10 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /**
  * TLS of a client port. Uses BoringSSL if its library, netty-tcnative, is on the class path, else the JDK. No session
@@ -129,22 +123,6 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
         String address = connection.remoteAddress() instanceof InetSocketAddress remote
                 ? NetUtil.toSocketAddressString(remote)
                 : "";
-        return Caller.client("", tls == null ? "" : commonName(tls.engine().getSession()), address);
-    }
-
-    /** Returns the common name in the certificate of a client; empty if it has none. Like Go, prefers the last one. */
-    private static String commonName(SSLSession session) {
-        String name = "";
-        try {
-            X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
-            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")) {
-                    name = String.valueOf(part.getValue());
-                }
-            }
-        } catch (SSLPeerUnverifiedException | InvalidNameException e) {
-            return "";
-        }
-        return name;
+        return Caller.client("", ConnectionCaller.certificateName(tls), address);
     }
 }

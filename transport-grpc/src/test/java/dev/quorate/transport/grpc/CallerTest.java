@@ -33,11 +33,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The transport serves every RPC with the services of its caller. */
 class CallerTest {
@@ -164,23 +161,5 @@ class CallerTest {
         }
         keys.setCertificateEntry("trusted", keys.getCertificate("own"));
         return keys;
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            value = {
-                "CN=root,O=Example | root",
-                "O=Example,CN=root | root",
-                "CN=a,CN=b | a",
-                "CN=\"a, b+c=\\\"d\\\"\",O=Example | a, b+c=\"d\"",
-                "OU=x+CN=root | root",
-                "O=\"CN=x\" | ``",
-                "CN=Jürgen | Jürgen"
-            })
-    void readsTheCommonNameOfACertificate(String subject, String expected) {
-        assertThat(ConnectionCaller.commonName(new X500Principal(subject).getName()))
-                .isEqualTo(expected);
     }
 }
