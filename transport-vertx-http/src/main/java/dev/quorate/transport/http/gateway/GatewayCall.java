@@ -161,19 +161,22 @@ final class GatewayCall {
 
     /** Reads the request message. The rest of the body is ignored, as in etcd. */
     private CompletableFuture<Bytes> message() {
-        return values.next()
-                .thenCompose(value -> value.length() <= SHORT_BYTES
-                        ? CompletableFuture.completedFuture(decode(value))
-                        : CompletableFuture.supplyAsync(() -> decode(value), settings.pool()));
+        return values.next().thenCompose(this::decoded);
+    }
+
+    private CompletableFuture<Bytes> decoded(Bytes value) {
+        return value.length() <= SHORT_BYTES
+                ? CompletableFuture.completedFuture(decode(value))
+                : CompletableFuture.supplyAsync(() -> decode(value), settings.pool());
     }
 
     /** Reads the next message of a call that has several. */
     private CompletableFuture<Optional<Bytes>> nextMessage() {
-        return values.next().thenApply(value -> {
-            Optional<Bytes> message = value.isEmpty() ? Optional.empty() : Optional.of(decode(value));
-            counters.received(); // etcd counts the end as well
-            return message;
-        });
+        return values.next()
+                .thenCompose(value -> decoded(value).thenApply(message -> {
+                    counters.received(); // etcd counts the end as well
+                    return value.isEmpty() ? Optional.empty() : Optional.of(message);
+                }));
     }
 
     private Bytes decode(Bytes value) {

@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -17,8 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +29,8 @@ final class RequestDecoder {
     /** etcd accepts 10,000, but refuses transactions with more than a few operations afterwards. */
     private static final int DEPTH_MAX = 1000;
 
-    private static final int LONG_DIGITS = 20;
     private static final int LONG_BITS = 64;
     private static final int INT_BITS = 32;
-
-    /** A number that is not followed by a character of a longer word. */
-    private static final Pattern NUMBER =
-            Pattern.compile("(-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][-+]?[0-9]+)?)(?![-+._a-zA-Z0-9])");
 
     private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
@@ -216,7 +208,7 @@ final class RequestDecoder {
 
     /** Writes an integer; returns false if the text is not an integer or is out of range. */
     private boolean number(FieldDescriptor field, String text) {
-        BigInteger value = integer(text);
+        BigInteger value = JsonIntegers.parse(text);
         if (value == null || !fits(field, value)) {
             return false;
         }
@@ -236,20 +228,5 @@ final class RequestDecoder {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.UINT32;
         return unsigned ? value.signum() >= 0 && value.bitLength() <= bitsOf(field) : value.bitLength() < bitsOf(field);
-    }
-
-    /** Returns the integer at the start of a text, which may be written with a fraction and an exponent. */
-    private static @Nullable BigInteger integer(String text) {
-        Matcher number = NUMBER.matcher(text);
-        if (!number.lookingAt()) {
-            return null;
-        }
-        try {
-            BigDecimal value = new BigDecimal(number.group(1)).stripTrailingZeros();
-            boolean whole = value.scale() <= 0 && value.precision() - (long) value.scale() <= LONG_DIGITS;
-            return whole ? value.toBigInteger() : null;
-        } catch (NumberFormatException e) { // the exponent is out of range
-            return null;
-        }
     }
 }

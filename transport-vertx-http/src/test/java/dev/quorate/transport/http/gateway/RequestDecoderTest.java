@@ -13,6 +13,7 @@ import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RequestOp;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -71,6 +72,16 @@ class RequestDecoderTest {
         assertThatThrownBy(() -> range("{\"limit\":" + json + "}"))
                 .isInstanceOf(JsonException.class)
                 .hasMessage("proto: (line 1:10): invalid value for int64 field limit: " + json);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void convertsNumbersOfTheLargestSize() throws InvalidProtocolBufferException {
+        String zeros = "0".repeat(4_000_000);
+        assertThat(range("{\"limit\":\"7" + zeros + "e-4000000\"}").getLimit()).isEqualTo(7);
+        for (String number : new String[] {"1" + zeros, "\"1" + zeros + "\"", "100e2147483647", "0.1e-2147483648"}) {
+            assertThatThrownBy(() -> range("{\"limit\":" + number + "}")).isInstanceOf(JsonException.class);
+        }
     }
 
     @Test
