@@ -63,7 +63,7 @@ public final class GatewayRoutes implements RouteSet {
         return settings.services()
                 .as(Caller.TRUSTED)
                 .auth()
-                .status()
+                .localStatus()
                 .thenComposeAsync(
                         status -> status.enabled()
                                 ? CompletableFuture.completedFuture(refusedCertificate())

@@ -47,7 +47,7 @@ final class FakeMember implements Watches, WatchStream {
         Auth auth = fake(
                 Auth.class,
                 Map.of(
-                        "status",
+                        "localStatus",
                         none -> CompletableFuture.completedFuture(new AuthStatusResponse(HEADER, authEnabled, 1))));
         Services[] self = new Services[1];
         Function<Object[], Object> as = arguments -> {
