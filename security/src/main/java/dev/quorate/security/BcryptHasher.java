@@ -46,16 +46,13 @@ final class BcryptHasher implements PasswordHasher {
 
     @Override
     public boolean matches(Bytes password, Bytes hash) {
-        BCrypt.HashData expected;
-        try {
-            expected = PARSER.parse(hash.toArray());
-        } catch (IllegalBCryptFormatException | IllegalArgumentException e) {
-            return false;
-        }
         byte[] key = key(password);
         try {
+            BCrypt.HashData expected = PARSER.parse(hash.toArray());
             return MessageDigest.isEqual(
                     expected.rawHash, bcrypt.hashRaw(expected.cost, expected.rawSalt, key).rawHash);
+        } catch (IllegalBCryptFormatException | RuntimeException e) {
+            return false; // clients can store any bytes as a hash, and the parser does not check the cost
         } finally {
             Arrays.fill(key, (byte) 0);
         }

@@ -98,8 +98,10 @@ final class JwtSigner implements TokenSigner {
             boolean complete = !options.algorithm().equals("EdDSA")
                     || signed.getEncodedSignature().length() == ED25519_SIGNATURE_CHARS;
             return complete && signed.verifySignature() ? Claims.of(JsonUtil.parseJson(signed.getPayload())) : null;
-        } catch (JoseException | IllegalArgumentException e) {
-            return null; // the message of the library contains the token
+        } catch (JoseException | RuntimeException | StackOverflowError e) {
+            // The library casts and prints header values before it checks the signature. Its messages contain the
+            // token.
+            return null;
         }
     }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class BcryptHasherTest {
     private static final int COST = 4;
@@ -61,6 +64,32 @@ class BcryptHasherTest {
             assertThat(hasher.matches(Bytes.utf8("x"), Bytes.utf8(hash)))
                     .as(hash)
                     .isFalse();
+        }
+    }
+
+    @Test
+    void matchesNothingWhenTheCostIsInvalid() {
+        for (String cost : new String[] {"00", "03", "32", "99", "-1", "+1"}) {
+            assertThat(hasher.matches(Bytes.utf8("x"), Bytes.utf8("$2a$" + cost + "$" + "a".repeat(53))))
+                    .as(cost)
+                    .isFalse();
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void mutatedHashesMatchNoOtherPassword() {
+        String hash = "$2a$04$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga";
+        Pattern slow = Pattern.compile("\\$(0[5-9]|\\+[5-9]|[12][0-9]|3[01])\\$");
+        Mutations mutations = new Mutations("$", "0", "3", "9", "-", "=", " ", "$2y$", "$03$");
+        for (int i = 0; i < 500; i++) {
+            int split = i % 2 == 0 ? 7 : hash.length(); // every second edit is in version and cost
+            String mutated = mutations.of(hash.substring(0, split)) + hash.substring(split);
+            if (!slow.matcher(mutated).find()) {
+                assertThat(hasher.matches(Bytes.utf8("x"), Bytes.wrap(mutated.getBytes(StandardCharsets.ISO_8859_1))))
+                        .as(mutated)
+                        .isFalse();
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
@@ -142,6 +143,46 @@ class JwtSignerTest {
         TokenSigner signer = shared();
         for (String token : new String[] {"", "a", "a.b", "a.b.c", "..", "a.b.c.d.e", "\u0000", "{}.{}.{}"}) {
             assertThat(signer.verify(token, NOW)).as(token).isNull();
+        }
+    }
+
+    private static String withHeader(String header, String token) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(header.getBytes(StandardCharsets.UTF_8))
+                + token.substring(token.indexOf('.'));
+    }
+
+    @Test
+    void refusesHeadersWithValuesOfOtherTypes() throws Exception {
+        TokenSigner signer = shared();
+        String token = signer.sign(ALICE, NOW);
+        String nested = "[".repeat(20_000) + "]".repeat(20_000);
+        for (String name : List.of("alg", "crit", "b64", "typ", "kid", "jwk", "x5c", "zip")) {
+            for (String value : List.of("1", "1e999", "null", "true", "[1]", "[null]", "{}", "\"\"", nested)) {
+                String field = "\"" + name + "\":" + value + "}";
+                String header = name.equals("alg") ? "{" + field : "{\"alg\":\"HS256\"," + field;
+                assertThat(signer.verify(withHeader(header, token), NOW)).isNull();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HS256", "RS256", "ES256", "EdDSA"})
+    void mutatedTokensAreInvalidOrKeepTheirContent(String algorithm) throws Exception {
+        TokenSigner signer = algorithm.equals("HS256")
+                ? shared()
+                : credentials.signer(Map.of(
+                        "sign-method",
+                        algorithm,
+                        "priv-key",
+                        TestKeys.create(folder, algorithm).privateKey().toString()));
+        String token = signer.sign(ALICE, NOW);
+        Mutations mutations = new Mutations("1", "null", "[1]", "{}", "true", ".", "=", "\"", "AAAA", "\\u");
+        for (int i = 0; i < 100; i++) {
+            String header = "{\"alg\":\"" + algorithm + "\",\"crit\":" + mutations.piece() + "}";
+            for (String mutated :
+                    List.of(mutations.of(token), withHeader(header, token), withHeader(mutations.of(header), token))) {
+                assertThat(signer.verify(mutated, NOW)).as(mutated).isIn(null, ALICE);
+            }
         }
     }
 }

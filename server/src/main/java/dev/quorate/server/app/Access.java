@@ -67,8 +67,17 @@ final class Access {
      *
      * @throws EtcdException {@code INVALID_AUTH_TOKEN}
      */
-    Identity identity() {
+    private Identity identity() {
         return state().enabled() ? control.authenticator().identify(caller) : Identity.NONE;
+    }
+
+    /**
+     * Identifies the caller for a read. Called before the read, in which an unexpected exception stops the member.
+     *
+     * @return returns the identity when the read may start; throws {@code INVALID_AUTH_TOKEN}
+     */
+    Supplier<Identity> reader() {
+        return control.authenticator().prepare(caller);
     }
 
     /** Executes a request with the identity of the caller. */
@@ -131,13 +140,14 @@ final class Access {
     /**
      * Checks the permissions for a read. Called when the read may start.
      *
+     * @param reader result of {@link #reader}
      * @return the argument for {@link #recheck}
      * @throws EtcdException if the caller lacks a permission
      */
-    AuthState check(RequestOp request) {
+    AuthState check(Supplier<Identity> reader, RequestOp request) {
         AuthState auth = state();
         if (auth.enabled() && !unrestricted) {
-            control.rules().require(auth, control.authenticator().identify(caller), request);
+            control.rules().require(auth, reader.get(), request);
         }
         return auth;
     }

@@ -80,7 +80,14 @@ final class AuthService implements Auth {
 
     /** Reads users and roles. Like a command, the query sees all changes that were acknowledged before. */
     private <T> CompletableFuture<T> query(BiFunction<AuthState, Identity, T> query) {
-        return reads.read(true, () -> query.apply(auth.state(), access.identity()), () -> true);
+        Supplier<Identity> reader = access.reader();
+        return reads.read(
+                true,
+                () -> {
+                    AuthState state = auth.state();
+                    return query.apply(state, state.enabled() ? reader.get() : Identity.NONE);
+                },
+                () -> true);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.quorate.api.security.TokenSigner;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
 import dev.quorate.auth.Identity;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,19 +60,40 @@ final class Authenticator {
                 : Identity.NONE;
     }
 
+    /**
+     * Verifies a signed token at once, and defers the part of {@link #identify} that depends on the applied entries.
+     * The result runs no code of the signer, so a read may call it.
+     */
+    Supplier<Identity> prepare(Caller caller) {
+        if (signer == null || caller.trusted() || caller.token().isEmpty()) {
+            return () -> identify(caller);
+        }
+        Identity signed = verify(signer, caller.token());
+        return () -> valid(signed);
+    }
+
     private Identity userOf(String token, long revision) {
         if (signer != null) {
-            TokenSigner.Content content = signer.verify(token, clock.wallMillis());
-            if (content != null) {
-                return new Identity(content.user(), content.revision());
-            }
-        } else {
-            String user = auth.tokens().use(token, clock.monotonicNanos());
-            if (user != null) {
-                return new Identity(user, revision);
-            }
+            return valid(verify(signer, token));
         }
-        throw EtcdError.INVALID_AUTH_TOKEN.exception();
+        String user = auth.tokens().use(token, clock.monotonicNanos());
+        return valid(user == null ? null : new Identity(user, revision));
+    }
+
+    private @Nullable Identity verify(TokenSigner verifier, String token) {
+        try {
+            TokenSigner.Content content = verifier.verify(token, clock.wallMillis());
+            return content == null ? null : new Identity(content.user(), content.revision());
+        } catch (RuntimeException e) {
+            return null; // the signer may be that of another provider, and no token may end the member
+        }
+    }
+
+    private static Identity valid(@Nullable Identity identity) {
+        if (identity == null) {
+            throw EtcdError.INVALID_AUTH_TOKEN.exception();
+        }
+        return identity;
     }
 
     /**

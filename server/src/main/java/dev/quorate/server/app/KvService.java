@@ -19,6 +19,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.auth.AuthState;
+import dev.quorate.auth.Identity;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.StoreReplacedException;
 import dev.quorate.schema.Command;
@@ -26,6 +27,7 @@ import dev.quorate.txn.TxnChecks;
 import dev.quorate.txn.TxnExecutor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,16 +106,18 @@ final class KvService implements Kv {
     CompletableFuture<RangeResponse> read(RangeRequest request) {
         counts.range();
         long start = times.now();
+        Supplier<Identity> reader = access.reader();
         if (request.serializable() && !access.isOpen()) {
-            return access.afterLogin(() -> reads.read(false, () -> timedRange(request, start), () -> isShort(request)));
+            return access.afterLogin(
+                    () -> reads.read(false, () -> timedRange(reader, request, start), () -> isShort(request)));
         }
-        return reads.read(!request.serializable(), () -> timedRange(request, start), () -> isShort(request));
+        return reads.read(!request.serializable(), () -> timedRange(reader, request, start), () -> isShort(request));
     }
 
-    private RangeResponse timedRange(RangeRequest request, long startNanos) {
+    private RangeResponse timedRange(Supplier<Identity> reader, RangeRequest request, long startNanos) {
         long readNanos = times.now();
         try {
-            RangeResponse response = permittedRange(request);
+            RangeResponse response = permittedRange(reader, request);
             times.finished(request, startNanos, readNanos, response);
             return response;
         } catch (EtcdException e) {
@@ -122,8 +126,8 @@ final class KvService implements Kv {
         }
     }
 
-    private RangeResponse permittedRange(RangeRequest request) {
-        AuthState auth = access.check(request);
+    private RangeResponse permittedRange(Supplier<Identity> reader, RangeRequest request) {
+        AuthState auth = access.check(reader, request);
         RangeResponse response = headers.fill(store.range(request));
         access.recheck(auth);
         return response;
@@ -154,10 +158,11 @@ final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
+        Supplier<Identity> reader = access.reader();
         return access.afterLogin(() -> reads.read(
                 !request.serializable(),
                 () -> {
-                    AuthState auth = access.check(request);
+                    AuthState auth = access.check(reader, request);
                     return withHeaders(store.rangeStream(request, streamChunkBytes), auth);
                 },
                 () -> true));
@@ -212,15 +217,18 @@ final class KvService implements Kv {
         }
         if (TxnExecutor.isReadOnly(request)) {
             long start = times.now();
+            Supplier<Identity> reader = access.reader();
             return access.afterLogin(() -> reads.read(
-                    !TxnExecutor.isSerializable(request), () -> timedRead(request, start), () -> isShort(request)));
+                    !TxnExecutor.isSerializable(request),
+                    () -> timedRead(reader, request, start),
+                    () -> isShort(request)));
         }
         return access.propose(new Command.Txn(request));
     }
 
-    private TxnResponse timedRead(TxnRequest request, long startNanos) {
+    private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {
         try {
-            TxnResponse response = permittedRead(request);
+            TxnResponse response = permittedRead(reader, request);
             times.finished(request, startNanos, response);
             return response;
         } catch (EtcdException e) {
@@ -229,8 +237,8 @@ final class KvService implements Kv {
         }
     }
 
-    private TxnResponse permittedRead(TxnRequest request) {
-        AuthState auth = access.check(request);
+    private TxnResponse permittedRead(Supplier<Identity> reader, TxnRequest request) {
+        AuthState auth = access.check(reader, request);
         TxnResponse response = counted(request, store.read(view -> headers.fill(TxnExecutor.read(view, request))));
         access.recheck(auth);
         return response;

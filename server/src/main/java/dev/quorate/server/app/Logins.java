@@ -3,6 +3,8 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.AuthenticateResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.security.TokenSigner;
@@ -13,6 +15,8 @@ import dev.quorate.schema.UserRecord;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs users in. The password is checked on this member, outside the log. Then the login is replicated, so that all
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Logins {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int TOKEN_LETTERS = 16;
+    private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
 
     private final AuthStore auth;
     private final Replication replication;
@@ -90,9 +95,19 @@ final class Logins {
                 ? CompletableFuture.completedFuture(response)
                 : replication
                         .reads()
-                        .readOnPool(() -> new AuthenticateResponse(
-                                response.header(),
-                                present.sign(new TokenSigner.Content(user.toUtf8(), revision), clock.wallMillis())));
+                        .readOnPool(() -> new AuthenticateResponse(response.header(), sign(present, user, revision)));
+    }
+
+    /** Throws only {@link EtcdException}, because other exceptions on the pool for reads stop the member. */
+    private String sign(TokenSigner present, Bytes user, long revision) {
+        try {
+            return present.sign(new TokenSigner.Content(user.toUtf8(), revision), clock.wallMillis());
+        } catch (EtcdException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("failed to sign a token");
+            throw new EtcdException(StatusCode.INTERNAL, "auth: failed to sign a token; see the log of the member");
+        }
     }
 
     private Bytes randomLetters() {

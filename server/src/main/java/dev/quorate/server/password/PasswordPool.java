@@ -14,6 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks and hashes passwords on an executor of its own.
@@ -33,6 +35,7 @@ import org.apiguardian.api.API;
 public final class PasswordPool {
     static final int PENDING_MAX = 1024;
     private static final int REMEMBERED_MAX = 10_000;
+    private static final Logger LOG = LoggerFactory.getLogger(PasswordPool.class);
 
     private final PasswordHasher hasher;
     private final int cost;
@@ -55,7 +58,11 @@ public final class PasswordPool {
         void run() {
             try {
                 result.complete(work.get());
-            } catch (RuntimeException | Error e) {
+            } catch (RuntimeException e) {
+                // Password and hash are input of clients, and the message may contain them.
+                LOG.atWarn().addKeyValue("error", e.getClass().getName()).log("failed to hash a password");
+                result.completeExceptionally(EtcdError.AUTH_FAILED.exception());
+            } catch (Error e) {
                 result.completeExceptionally(e);
                 throw e; // ends the member
             }
@@ -85,7 +92,7 @@ public final class PasswordPool {
      * @param password the password
      * @param hash the stored hash of the user
      * @return whether the password is correct. Fails with {@code REQUEST_TOO_MANY_REQUESTS} if too many hashes are
-     *     pending, and with {@code STOPPED} after {@link #stop}
+     *     pending, with {@code AUTH_FAILED} if the hasher fails, and with {@code STOPPED} after {@link #stop}
      */
     public CompletableFuture<Boolean> check(String address, Bytes user, Bytes password, Bytes hash) {
         Bytes digest = remembered.digest(hash, password);

@@ -94,6 +94,10 @@ final class TestMember implements AutoCloseable {
     }
 
     TestMember(UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
+        this(CREDENTIALS, change, members);
+    }
+
+    TestMember(Credentials credentials, UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
         WriteBatch batch = new WriteBatch();
         Membership membership = Membership.restore(engine);
         for (dev.quorate.api.model.Member one : members) {
@@ -109,7 +113,7 @@ final class TestMember implements AutoCloseable {
                 engine,
                 ReceivedSnapshots.temporary(Path.of("nowhere"), null),
                 settings(change),
-                new Environment(clock, metrics, threads.timer(), pools(), null, CREDENTIALS, null, fault::complete),
+                new Environment(clock, metrics, threads.timer(), pools(), null, credentials, null, fault::complete),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
         member.join(log);
