@@ -48,12 +48,31 @@ class V2ApiIT {
         List<String> lines = lines("requests.txt");
         assertThat(differences(lines)).isEmpty();
         assertThat(lines).hasSizeGreaterThan(230);
+        assertThat(differences(unescapedCharacters())).isEmpty();
         long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
         assertThat(differences(new RandomRequests(seed).next(RANDOM_REQUESTS)))
                 .as("-Dquorate.seed=%d", seed)
                 .isEmpty();
         // At the end, because changes of users and roles advance the index of etcd.
         assertThat(differences(lines("auth-requests.txt"))).isEmpty();
+    }
+
+    /** Returns writes with each character that needs an escape, in the path, the query and the body. */
+    private static List<String> unescapedCharacters() {
+        List<String> characters = new ArrayList<>(List.of("\\xc3\\xa0", "\\xe2\\x82\\xac", "\\x85", "\\xa0", "\\xff"));
+        "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~".chars().forEach(c -> characters.add(Character.toString(c)));
+        List<String> lines = new ArrayList<>();
+        for (String c : characters) {
+            lines.add("RAW PUT /v2/keys/chars/p" + lines.size() + c + "z value=1");
+            lines.add("RAW PUT /v2/keys/chars/q?value=y" + c + "z");
+            lines.add("RAW DELETE /v2/keys/chars/q?prevValue=n" + c + "z");
+            if (!c.equals(";")) { // only Quorate accepts it in a body
+                lines.add("RAW PUT /v2/keys/chars/b value=y" + c + "z");
+            }
+        }
+        lines.add("GET /v2/keys/chars?recursive=true");
+        lines.add("DELETE /v2/keys/chars?recursive=true");
+        return lines;
     }
 
     private static List<String> lines(String file) throws IOException {

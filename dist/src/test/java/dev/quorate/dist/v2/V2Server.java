@@ -3,8 +3,11 @@ package dev.quorate.dist.v2;
 
 import dev.quorate.dist.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +18,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -30,6 +36,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 final class V2Server implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String RAW = "RAW ";
     private static final Set<String> IGNORED_HEADERS = Set.of("date", "content-length", "transfer-encoding");
     private static final Set<String> MASKED_HEADERS = Set.of("x-raft-index", "x-raft-term", "x-etcd-cluster-id");
     private static final Pattern NUMBERED_NAME = Pattern.compile("/(\\d{20})");
@@ -78,6 +85,9 @@ final class V2Server implements AutoCloseable {
 
     /** Sends a request of the form {@code METHOD PATH [BODY]}. */
     CompletableFuture<Answer> send(String line) {
+        if (line.startsWith(RAW)) {
+            return CompletableFuture.completedFuture(sendRaw(line.substring(RAW.length())));
+        }
         String[] words = replaceIndexes(line).split(" ", 3);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + process.endpoint() + words[1]))
                 .timeout(Duration.ofSeconds(30));
@@ -91,7 +101,36 @@ final class V2Server implements AutoCloseable {
             request.method(words[0], HttpRequest.BodyPublishers.noBody());
         }
         return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .thenApply(this::answer);
+                .thenApply(response -> answer(response.statusCode(), response.headers(), response.body()));
+    }
+
+    /** Sends a request that Java's client would refuse or escape. {@code \xFF} stands for a byte. */
+    private Answer sendRaw(String line) {
+        List<String> words = Stream.of((line + " ").split(" ", 3))
+                .map(word -> Pattern.compile("\\\\x(\\p{XDigit}{2})")
+                        .matcher(word.strip())
+                        .replaceAll(found ->
+                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16)))))
+                .toList();
+        String request = words.get(0) + " " + words.get(1) + " HTTP/1.0\r\nContent-Length: "
+                + words.get(2).length() + "\r\nContent-Type: application/x-www-form-urlencoded\r\n\r\n" + words.get(2);
+        URI server = URI.create("http://" + process.endpoint());
+        try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            String[] parts =
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("\r\n\r\n", 2);
+            Map<String, List<String>> headers = new TreeMap<>();
+            parts[0].lines()
+                    .skip(1)
+                    .map(header -> header.split(": ", 2))
+                    .forEach(header -> headers.put(header[0].toLowerCase(Locale.ROOT), List.of(header[1])));
+            headers.remove("connection");
+            int status = Integer.parseInt(parts[0].split(" ", 3)[1]);
+            return answer(status, HttpHeaders.of(headers, (name, value) -> true), parts[1]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(line, e);
+        }
     }
 
     private String replaceIndexes(String line) {
@@ -103,20 +142,20 @@ final class V2Server implements AutoCloseable {
                 .replaceAll(found -> String.valueOf(mark + Long.parseLong(found.group(1))));
     }
 
-    private Answer answer(HttpResponse<String> response) {
+    private Answer answer(int status, HttpHeaders received, String content) {
         Map<String, List<String>> headers = new TreeMap<>();
-        response.headers().map().forEach((name, values) -> {
+        received.map().forEach((name, values) -> {
             if (name.equals("x-etcd-index")) {
                 headers.put(name, List.of(String.valueOf(relative(Long.parseLong(values.get(0))))));
             } else if (!IGNORED_HEADERS.contains(name)) {
                 headers.put(name, MASKED_HEADERS.contains(name) ? List.of("#") : values);
             }
         });
-        String type = response.headers().firstValue("Content-Type").orElse("");
-        Object body = type.equals("application/json") && !response.body().isEmpty()
-                ? comparable("", new Load(LoadSettings.builder().build()).loadFromString(response.body()))
-                : text(response.body());
-        return new Answer(response.statusCode(), headers, body);
+        String type = received.firstValue("Content-Type").orElse("");
+        Object body = type.equals("application/json") && !content.isEmpty()
+                ? comparable("", new Load(LoadSettings.builder().build()).loadFromString(content))
+                : text(content);
+        return new Answer(status, headers, body);
     }
 
     private long relative(long index) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
@@ -97,7 +98,7 @@ record CreateInOrder(Kv kv, KeySpaceState state, NodePath directory, Content con
         long greatest = 0;
         for (ResponseOp names : response.responses()) {
             for (KeyValue key : ((RangeResponse) names).kvs()) {
-                String name = key.key().toUtf8().replaceFirst("/$", "");
+                String name = LosslessUtf8.decode(key.key()).replaceFirst("/$", "");
                 String number = name.substring(name.lastIndexOf('/') + 1);
                 if (number.matches("\\d{20}")) {
                     greatest = Math.max(greatest, Long.parseLong(number));

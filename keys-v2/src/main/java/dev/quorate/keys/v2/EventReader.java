@@ -2,6 +2,7 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -42,7 +43,7 @@ final class EventReader {
         return read(at(NodePath.JOURNAL, revision)).thenCompose(read -> {
             KeyValue last = read.get(0);
             return last != null && last.modRevision() == revision
-                    ? JournalEntry.parse(last.value().toUtf8())
+                    ? JournalEntry.parse(LosslessUtf8.decode(last.value()))
                             .map(entry -> journaled(entry, changes))
                             .orElseGet(EventReader::nothing)
                     : unnamed(changes);
@@ -74,7 +75,7 @@ final class EventReader {
         sorted.sort(Comparator.comparing(event -> event.kv().key()));
         for (Event event : sorted) {
             KeyValue before = event.prevKv();
-            String key = event.kv().key().toUtf8();
+            String key = LosslessUtf8.decode(event.kv().key());
             boolean deleted = event.type() == EventType.DELETE;
             if (deleted && before != null && DirectoryTtl.of(before) != null && !key.startsWith("/")) {
                 NodePath path = NodePath.of(NodePath.pathOfMetadata(key));
@@ -84,7 +85,7 @@ final class EventReader {
             }
         }
         for (Event event : sorted) {
-            String key = event.kv().key().toUtf8();
+            String key = LosslessUtf8.decode(event.kv().key());
             if (NodePath.isFile(key) && scope.includes(Action.SET, new NodePath(key), false)) {
                 return actionOf(event).thenCompose(action -> file(action, new NodePath(key), event));
             }

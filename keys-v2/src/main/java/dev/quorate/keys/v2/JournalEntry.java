@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
-import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.model.PutRequest;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ record JournalEntry(@Nullable Action action, NodePath path, boolean directory) {
 
     private PutRequest toPut() {
         String text = (action == null ? REFRESH : action.text()) + ' ' + (directory ? path.prefix() : path.text());
-        return PutRequest.of(NodePath.JOURNAL, Bytes.utf8(text));
+        return PutRequest.of(NodePath.JOURNAL, LosslessUtf8.encode(text));
     }
 
     /** Parses a stored entry. Returns nothing if its action is unknown, because a newer version has written it. */

@@ -2,6 +2,7 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
@@ -71,7 +72,7 @@ final class Listing {
     }
 
     private void addFile(KeyValue file) {
-        String path = file.key().toUtf8();
+        String path = LosslessUtf8.decode(file.key());
         NodePath node = new NodePath(path);
         if (!NodePath.isFile(path) || node.isHiddenFrom(directory)) {
             return;
@@ -90,7 +91,7 @@ final class Listing {
     }
 
     private void addMetadata(KeyValue entry) {
-        String path = NodePath.pathOfMetadata(entry.key().toUtf8());
+        String path = NodePath.pathOfMetadata(LosslessUtf8.decode(entry.key()));
         if (new NodePath(path).isHiddenFrom(directory)) {
             return;
         }

@@ -2,6 +2,7 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,17 +74,17 @@ record NodePath(String text) {
 
     /** Key of the file. */
     Bytes file() {
-        return Bytes.utf8(text);
+        return LosslessUtf8.encode(text);
     }
 
     /** Keys of all files below this directory. */
     KeyRange filesBelow() {
-        return KeyRange.prefix(Bytes.utf8(prefix()));
+        return KeyRange.prefix(LosslessUtf8.encode(prefix()));
     }
 
     /** Key that marks the directory. */
     Bytes marker() {
-        return Bytes.utf8(META + prefix());
+        return LosslessUtf8.encode(META + prefix());
     }
 
     /** All metadata of this directory and below it. */
@@ -98,7 +99,7 @@ record NodePath(String text) {
 
     /** Key whose mod revision is that of the last {@code set} that replaced the file. */
     Bytes replacement() {
-        return Bytes.utf8(META + text);
+        return LosslessUtf8.encode(META + text);
     }
 
     /** Returns the path that a metadata key belongs to, with a trailing slash for a directory. */

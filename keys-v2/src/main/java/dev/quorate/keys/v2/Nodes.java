@@ -2,6 +2,7 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.model.KeyValue;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,7 @@ final class Nodes {
 
     static Node file(KeyValue file, long replaced, Map<Long, Instant> expirations) {
         return new Node(
-                file.key().toUtf8(),
+                LosslessUtf8.decode(file.key()),
                 false,
                 file.value(),
                 expirations.get(file.lease()),

@@ -224,6 +224,6 @@ abstract class HttpExchangeContract {
 
         assertThat(passed.caller()).isEqualTo(Caller.client("token", "", ""));
         assertThat(passed.headers().get("some")).containsExactly("1", "2");
-        assertThat(passed.parameter("a")).contains("b");
+        assertThat(passed.query().values("a")).containsExactly("b");
     }
 }

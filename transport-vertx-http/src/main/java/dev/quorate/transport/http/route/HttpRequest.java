@@ -14,8 +14,9 @@ import org.apiguardian.api.API;
  * Request of a client.
  *
  * @param method such as {@code GET}
- * @param path decoded, except for a path with an encoded slash
- * @param query values by parameter name; malformed parameters are left out
+ * @param path decoded by {@link dev.quorate.api.bytes.LosslessUtf8}; outside the v2 API, a path with an encoded slash
+ *     stays encoded
+ * @param query parameters of the URL
  * @param headers values by name, without regard to the case of the name
  * @param body not read yet. The server closes it after the reply; a handler that streams a reply can read it meanwhile
  * @param caller identity of the client, for {@code Services.as}
@@ -26,7 +27,7 @@ import org.apiguardian.api.API;
 public record HttpRequest(
         String method,
         String path,
-        Map<String, List<String>> query,
+        Query query,
         Map<String, List<String>> headers,
         Body body,
         Caller caller,
@@ -46,15 +47,5 @@ public record HttpRequest(
      */
     public Optional<String> header(String name) {
         return headers.getOrDefault(name, List.of()).stream().findFirst();
-    }
-
-    /**
-     * Returns a parameter of the query.
-     *
-     * @param name as it is sent
-     * @return its first value
-     */
-    public Optional<String> parameter(String name) {
-        return query.getOrDefault(name, List.of()).stream().findFirst();
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.route;
 
+import dev.quorate.api.bytes.LosslessUtf8;
 import java.util.Locale;
 import org.apiguardian.api.API;
 
@@ -32,6 +33,8 @@ public final class Json {
                 default -> {
                     if (c < FIRST_PRINTABLE) {
                         quoted.append(unicode(c));
+                    } else if (LosslessUtf8.isRawByte(text, i)) {
+                        quoted.append("\\ufffd");
                     } else {
                         quoted.append(c);
                     }

@@ -72,9 +72,7 @@ public final class Router {
             return completed(Page.redirect(redirect, hasBody(method)));
         }
         if (!routes.containsKey(parsed.path()) && routes.containsKey(parsed.path() + "/")) {
-            int query = target.indexOf('?');
-            String location = parsed.path() + "/" + (query < 0 ? "" : target.substring(query));
-            return completed(Page.redirect(location, hasBody(method)));
+            return completed(Page.redirect(Target.location(parsed.path() + "/", target), hasBody(method)));
         }
         Handler handler = find(parsed.path());
         if (handler == null) {

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.route;
 
-import java.net.URLDecoder;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,25 +17,28 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: Go 1.26, {@code net/url/url.go}, {@code ParseRequestURI}, and {@code net/http/server.go},
  * {@code ServeMux.findHandler}.
  *
- * @param path decoded, except for a path with an encoded slash
- * @param query parameters; malformed ones are left out
- * @param redirect shortest form of the path, with the query, if the path is not in it; else null
+ * <p>Paths of the v2 API follow etcd 3.4 and its Go 1.19, where an encoded slash or dot is the same as a plain one.
+ *
+ * @param path decoded by {@link LosslessUtf8}; outside the v2 API, a path with an encoded slash stays encoded
+ * @param query parameters
+ * @param redirect shortest form of the path, escaped and with the query, if the path is not in it; else null
  */
-record Target(
-        String path,
-        Map<String, List<String>> query,
-        @Nullable String redirect) {
+record Target(String path, Query query, @Nullable String redirect) {
     private static final Pattern SCHEME_AND_HOST = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://[^/?]*");
-    private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?![0-9A-Fa-f]{2})");
+    private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.\\.?(?:/|\\z)");
+    private static final String V2 = "/v2/";
 
     /**
      * Parses the target of a request line.
      *
-     * @param uri path and query, or a whole URL as proxies send it
+     * @param uri path and query, or a whole URL as proxies send it; one character per byte
      * @return the target
      * @throws IllegalArgumentException if it is invalid
      */
     static Target of(String uri) {
+        if (uri.chars().anyMatch(c -> c < ' ' || c == 0x7F || c > 0xFF)) {
+            throw new IllegalArgumentException("invalid control character in URL");
+        }
         Matcher absolute = SCHEME_AND_HOST.matcher(uri);
         String local = absolute.lookingAt() ? uri.substring(absolute.end()) : uri;
         if (!absolute.lookingAt() && !local.startsWith("/")) {
@@ -44,20 +46,34 @@ record Target(
         }
         int mark = local.indexOf('?');
         String path = mark < 0 ? local : local.substring(0, mark);
-        String query = mark < 0 ? "" : local.substring(mark);
-        String decoded = decode(path.replace("+", "%2B"));
-        String clean = clean(path);
-        return new Target(
-                path.toLowerCase(Locale.ROOT).contains("%2f") ? path : decoded,
-                query.isEmpty() ? Map.of() : parameters(query.substring(1)),
-                clean.equals(path) ? null : clean + query);
+        Query query = mark < 0 ? Query.EMPTY : new Query(bytes(local.substring(mark + 1)));
+        String shortest = clean(path);
+        Escapes.check(bytes(path));
+        String decoded = new String(Escapes.decode(bytes(path), '+').toArray(), StandardCharsets.ISO_8859_1);
+        if (decoded.startsWith(V2)) {
+            boolean dots = DOT_SEGMENT.matcher(decoded).find();
+            decoded = clean(decoded);
+            if (dots) { // a proxy with rules for paths must see the path that is served
+                return new Target(text(decoded), query, location(decoded.replace("%", "%25"), uri));
+            }
+        } else if (path.toLowerCase(Locale.ROOT).contains("%2f")) {
+            decoded = path;
+        }
+        return new Target(text(decoded), query, shortest.equals(path) ? null : location(shortest, uri));
     }
 
-    private static String decode(String escaped) {
-        if (INVALID_ESCAPE.matcher(escaped).find()) {
-            throw new IllegalArgumentException("invalid URL escape");
-        }
-        return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
+    /** Returns the target of a redirect to a path, with the query of a request. */
+    static String location(String path, String uri) {
+        int mark = uri.indexOf('?');
+        return Escapes.complete(path) + (mark < 0 ? "" : "?" + Escapes.complete(uri.substring(mark + 1)));
+    }
+
+    private static Bytes bytes(String part) {
+        return Bytes.wrap(part.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static String text(String part) {
+        return LosslessUtf8.decode(bytes(part));
     }
 
     /** Removes empty and dot segments. */
@@ -74,22 +90,5 @@ record Target(
         }
         String clean = "/" + String.join("/", segments);
         return path.endsWith("/") && !segments.isEmpty() ? clean + "/" : clean;
-    }
-
-    private static Map<String, List<String>> parameters(String query) {
-        Map<String, List<String>> parameters = new HashMap<>();
-        for (String pair : query.split("&", -1)) {
-            int equal = pair.indexOf('=');
-            try {
-                String name = decode(equal < 0 ? pair : pair.substring(0, equal));
-                String value = equal < 0 ? "" : decode(pair.substring(equal + 1));
-                if (!pair.isEmpty() && pair.indexOf(';') < 0) {
-                    parameters.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
-                }
-            } catch (IllegalArgumentException e) {
-                // As in Go, one malformed parameter does not invalidate the query.
-            }
-        }
-        return parameters;
     }
 }

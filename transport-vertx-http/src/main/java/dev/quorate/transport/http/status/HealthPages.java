@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Health;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
+import dev.quorate.transport.http.route.Query;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,10 @@ final class HealthPages {
         this.failures = metrics.counter("etcd_server_health_failures", "The total number of failed health checks");
     }
 
-    CompletableFuture<Page> health(Map<String, List<String>> query) {
-        List<String> serializable = query.getOrDefault("serializable", List.of());
+    CompletableFuture<Page> health(Query query) {
+        List<String> serializable = query.values("serializable");
         boolean local = !serializable.isEmpty() && serializable.get(0).equals("true");
-        return health.health(local, new HashSet<>(query.getOrDefault("exclude", List.of())))
-                .thenApply(this::page);
+        return health.health(local, new HashSet<>(query.values("exclude"))).thenApply(this::page);
     }
 
     /** Returns the page for an outcome of the checks: an empty reason means that all have passed. */
@@ -52,8 +52,8 @@ final class HealthPages {
     }
 
     /** Runs the checks that the query does not exclude. */
-    CompletableFuture<Page> checks(String kind, List<String> names, Map<String, List<String>> query) {
-        List<String> excluded = query.getOrDefault("exclude", List.of());
+    CompletableFuture<Page> checks(String kind, List<String> names, Query query) {
+        List<String> excluded = query.values("exclude");
         List<String> stalled = excluded.contains(STALLED_WORKERS) ? List.of() : health.stalledWorkers();
         if (!stalled.isEmpty()) { // the other checks could wait for them forever
             String line = "[-]" + STALLED_WORKERS + " failed: " + String.join(", ", stalled) + "\n";
@@ -65,12 +65,12 @@ final class HealthPages {
                 wanted.stream().map(health::check).toList();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> page(
-                        kind, outcomes.stream().map(CompletableFuture::join).toList(), query.containsKey("verbose")));
+                        kind, outcomes.stream().map(CompletableFuture::join).toList(), isVerbose(query)));
     }
 
     /** Runs one check, even if the query excludes it, as etcd does. */
-    CompletableFuture<Page> check(String kind, String name, Map<String, List<String>> query) {
-        return health.check(name).thenApply(check -> page(kind, List.of(check), query.containsKey("verbose")));
+    CompletableFuture<Page> check(String kind, String name, Query query) {
+        return health.check(name).thenApply(check -> page(kind, List.of(check), isVerbose(query)));
     }
 
     private Page page(String kind, List<Health.Check> checks, boolean verbose) {
@@ -115,5 +115,9 @@ final class HealthPages {
                         "status",
                         passed ? "success" : "error")
                 .add(1);
+    }
+
+    private static boolean isVerbose(Query query) {
+        return !query.values("verbose").isEmpty();
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Auth;
@@ -38,7 +39,8 @@ final class AuthHandler implements Handler {
 
     @Override
     public CompletableFuture<Page> handle(HttpRequest request) {
-        String path = request.path().substring(PREFIX.length()).replaceFirst("/+$", "");
+        String text = LosslessUtf8.encode(request.path()).toUtf8(); // names of users and roles are valid UTF-8
+        String path = text.substring(PREFIX.length()).replaceFirst("/+$", "");
         List<String> parts = List.of(path.split("/+", -1));
         if (parts.size() > 2) {
             return CompletableFuture.completedFuture(ErrorPages.message(BAD_REQUEST, "Invalid path"));

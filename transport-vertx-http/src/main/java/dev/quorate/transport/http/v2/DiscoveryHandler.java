@@ -11,6 +11,7 @@ import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 final class DiscoveryHandler implements Handler {
     private static final String DIRECTORY = "/discovery/";
     private static final int TOKEN_BYTES = 16;
-    private static final int SIZE_DEFAULT = 3;
+    private static final String SIZE = "size";
+    private static final Bytes SIZE_DEFAULT = Bytes.utf8("3");
     private static final int BAD_REQUEST = 400;
 
     private final Users users;
@@ -36,7 +38,16 @@ final class DiscoveryHandler implements Handler {
 
     @Override
     public CompletableFuture<Page> handle(HttpRequest request) {
-        String size = request.parameter("size").orElse(Integer.toString(SIZE_DEFAULT));
+        String size;
+        try {
+            size = request.query()
+                    .refuseSemicolons()
+                    .firstValues(Set.of(SIZE))
+                    .getOrDefault(SIZE, SIZE_DEFAULT)
+                    .toUtf8();
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(Page.error(BAD_REQUEST, String.valueOf(e.getMessage())));
+        }
         if (!size.matches("[1-9][0-9]{0,3}")) {
             return CompletableFuture.completedFuture(Page.error(BAD_REQUEST, "size must be a number from 1 to 9999"));
         }

@@ -17,6 +17,7 @@ import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
+import dev.quorate.transport.http.route.Query;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.ReplyStream;
 import java.lang.reflect.Proxy;
@@ -74,7 +75,7 @@ class GatewayRoutesTest {
     }
 
     private static HttpRequest request(String path, Body body, Map<String, List<String>> headers, Caller caller) {
-        return new HttpRequest("POST", path, Map.of(), headers, body, caller, new CompletableFuture<>());
+        return new HttpRequest("POST", path, Query.EMPTY, headers, body, caller, new CompletableFuture<>());
     }
 
     private static HttpRequest request(String path, String... pieces) {

@@ -26,8 +26,10 @@ class RouterTest {
             () -> Map.of("/tree/below/", named("/tree/below/"), "/upload", RouterTest::upload)));
 
     private static Handler named(String route) {
-        return request -> CompletableFuture.completedFuture(
-                Page.ok(Page.TEXT, route + " " + request.path() + " " + request.parameter("x")));
+        return request -> CompletableFuture.completedFuture(Page.ok(
+                Page.TEXT,
+                route + " " + request.path() + " "
+                        + request.query().values("x").stream().findFirst()));
     }
 
     private static CompletableFuture<Page> upload(HttpRequest request) {

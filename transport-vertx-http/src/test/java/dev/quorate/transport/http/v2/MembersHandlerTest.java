@@ -15,6 +15,7 @@ import dev.quorate.keys.v2.KeySpaceState;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
+import dev.quorate.transport.http.route.Query;
 import dev.quorate.transport.http.status.FakeServices;
 import java.lang.reflect.Proxy;
 import java.util.Map;
@@ -70,7 +71,7 @@ class MembersHandlerTest {
         Page page = handler.handle(new HttpRequest(
                         "DELETE",
                         "/v2/members/" + id,
-                        Map.of(),
+                        Query.EMPTY,
                         Map.of(),
                         empty,
                         Caller.client("", "", "client"),
