@@ -61,7 +61,7 @@ final class PingAckDelay extends ChannelDuplexHandler {
     private final Connection connection;
     private final long pingMinNanos;
     private boolean active = true; // other data was written since the last ping
-    private long ackFlushedNanos; // time of the last acknowledgement that was sent alone
+    private long lastPingNanos;
     private int earlyPings;
 
     /**
@@ -77,28 +77,30 @@ final class PingAckDelay extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        if (isPingAck(message)) {
-            if (active) {
-                earlyPings = 0;
-            } else if (isEarly(context) && ++earlyPings > EARLY_PINGS_MAX) {
-                connection.refusePings(context);
-            }
-            active = false;
+        boolean ack = isPingAck(message);
+        context.write(message, promise);
+        if (ack) {
             ackPending = true;
+            countPing(context);
         } else {
             dataPending = true;
             active = true;
         }
-        context.write(message, promise);
     }
 
-    /**
-     * Returns whether a ping came before the minimum interval. Called only if nothing was written since the last ping,
-     * so busy connections do not read the clock.
-     */
-    private boolean isEarly(ChannelHandlerContext context) {
-        long apart = connection.hasCalls() ? pingMinNanos : IDLE_PING_NANOS;
-        return ackPending || context.executor().ticker().nanoTime() - ackFlushedNanos < apart;
+    /** Called after the acknowledgement of a ping was written: even the ping that ends the connection gets one. */
+    private void countPing(ChannelHandlerContext context) {
+        long now = context.executor().ticker().nanoTime();
+        if (active) {
+            earlyPings = 0;
+        } else if (now - lastPingNanos < (connection.hasCalls() ? pingMinNanos : IDLE_PING_NANOS)) {
+            earlyPings++;
+        }
+        active = false;
+        lastPingNanos = now;
+        if (earlyPings > EARLY_PINGS_MAX) {
+            connection.refusePings(context);
+        }
     }
 
     private static boolean isPingAck(Object message) {
@@ -125,7 +127,6 @@ final class PingAckDelay extends ChannelDuplexHandler {
         scheduled = false;
         if (ackPending && !dataPending) {
             ackPending = false;
-            ackFlushedNanos = context.executor().ticker().nanoTime();
             context.flush();
         }
     }

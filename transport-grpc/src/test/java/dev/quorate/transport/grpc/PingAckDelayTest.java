@@ -130,6 +130,17 @@ class PingAckDelayTest {
         assertThat(refusals).isOne();
     }
 
+    @Test
+    void acceptsPingsAtExactlyTheMinimumInterval() {
+        calls = true;
+        for (int ping = 1; ping <= 10; ping++) {
+            channel.writeAndFlush(frame(PING, 1, 8));
+            pass();
+            channel.advanceTimeBy(4_995, TimeUnit.MILLISECONDS);
+        }
+        assertThat(refusals).isZero();
+    }
+
     private void pass() {
         channel.advanceTimeBy(5, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
