@@ -34,10 +34,10 @@
       <property name="checkFormat" value="RecordComponentNumber"/>
       <property name="influenceFormat" value="1"/>
     </module>
-    <!-- A deprecated constructor keeps the parameters with which it was released. -->
+    <!-- A deprecated constructor keeps the parameters with which it was released, and an override those of its declaration. -->
     <module name="ParameterNumber">
       <property name="max" value="7"/>
-      <property name="ignoreAnnotatedBy" value="Deprecated"/>
+      <property name="ignoreAnnotatedBy" value="Deprecated, Override"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
     </module>
 

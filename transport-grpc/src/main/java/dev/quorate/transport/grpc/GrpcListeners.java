@@ -46,7 +46,6 @@ import org.slf4j.LoggerFactory;
 /** The client ports of a member and their event loops. */
 final class GrpcListeners implements ApiTransport.Running {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcListeners.class);
-    private static final int METADATA_BYTES_MAX = 1 << 20;
 
     /** Fixed, because an adaptive window costs a ping per request on connections with little traffic. */
     private static final int WINDOW_BYTES = 1 << 20;
@@ -219,7 +218,7 @@ final class GrpcListeners implements ApiTransport.Running {
                 .map(definition -> definition.getServiceDescriptor().getName())
                 .collect(Collectors.toSet());
         NettyServerBuilder builder = builder(url, settings).fallbackHandlerRegistry(new UnknownMethods(names));
-        SharedPort.install(builder, port.traffic(), http, tls, guard, connections, pingMinNanos(settings));
+        SharedPort.install(builder, port.traffic(), http, tls, guard, connections, limits(settings));
         definitions.forEach(builder::addService);
         ports.put(builder.build(), port);
     }
@@ -266,8 +265,7 @@ final class GrpcListeners implements ApiTransport.Running {
                 .withChildOption(ChannelOption.ALLOCATOR, PortBuffers.INSTANCE)
                 .maxInboundMessageSize(
                         (int) Math.min(Integer.MAX_VALUE, (long) INBOUND_FACTOR * settings.messageBytesMax()))
-                .flowControlWindow(WINDOW_BYTES)
-                .maxInboundMetadataSize(METADATA_BYTES_MAX);
+                .flowControlWindow(WINDOW_BYTES);
         if (url.isUnix()) {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, but invalid for Unix sockets
         } else {
@@ -278,7 +276,7 @@ final class GrpcListeners implements ApiTransport.Running {
                         .withChildOption(EpollChannelOption.TCP_KEEPINTVL, TCP_KEEP_ALIVE_SECONDS);
             }
         }
-        limit(builder, settings);
+        ping(builder, settings);
         return builder;
     }
 
@@ -295,18 +293,18 @@ final class GrpcListeners implements ApiTransport.Running {
                 : new InetSocketAddress(url.host(), port);
     }
 
-    /** Sets limits. Zero stands for the default of gRPC for Go, as in etcd. */
-    private static void limit(NettyServerBuilder builder, ListenerSettings settings) {
-        if (settings.concurrentStreamsMax() > 0) {
-            builder.maxConcurrentCallsPerConnection((int) Math.min(Integer.MAX_VALUE, settings.concurrentStreamsMax()));
-        }
+    /** Sets the pings of the server. Zero stands for the default of gRPC for Go, as in etcd. */
+    private static void ping(NettyServerBuilder builder, ListenerSettings settings) {
         boolean pings = settings.keepAliveIntervalNanos() > 0 && settings.keepAliveTimeoutNanos() > 0;
         builder.keepAliveTime(pings ? settings.keepAliveIntervalNanos() : PING_INTERVAL_NANOS, TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(pings ? settings.keepAliveTimeoutNanos() : PING_TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private static long pingMinNanos(ListenerSettings settings) {
-        return settings.keepAliveMinNanos() > 0 ? settings.keepAliveMinNanos() : PING_MIN_NANOS;
+    private static SharedPort.Limits limits(ListenerSettings settings) {
+        long streams = settings.concurrentStreamsMax();
+        return new SharedPort.Limits(
+                streams > 0 && streams < Integer.MAX_VALUE ? (int) streams : Integer.MAX_VALUE,
+                settings.keepAliveMinNanos() > 0 ? settings.keepAliveMinNanos() : PING_MIN_NANOS);
     }
 
     @Override

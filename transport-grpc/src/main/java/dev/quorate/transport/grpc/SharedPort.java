@@ -8,14 +8,15 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects the protocol of a connection by its first bytes, so that gRPC and HTTP can share a port. Without the HTTP/2
  * preface it is HTTP/1.x. After the preface, the content type of the first request decides between gRPC and HTTP/2.
- * Some clients wait for the settings of the server before they send a request, so empty settings are sent first. A
+ * Some clients wait for the settings of the server before they send a request, so the limits are sent first. A
  * connection without a request is given to gRPC after a few seconds.
  *
  * <p>If the port has TLS, a connection that starts with a handshake is decrypted first.
@@ -46,8 +47,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
     /** Time limit for the first request, unless a handshake has to come first. */
     private static final int SILENT_SECONDS_MAX = 300;
 
-    private static final ByteBuf EMPTY_SETTINGS =
-            Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0}));
+    private static final int METADATA_BYTES_MAX = 1 << 20;
+    private static final int SETTING_BYTES = 6;
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
@@ -56,7 +57,15 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
     private final @Nullable PortTls tls;
     private final CallGuard guard;
     private final ClientConnections connections;
-    private final long pingMinNanos;
+    private final Limits limits;
+
+    /**
+     * Limits of each connection.
+     *
+     * @param streamsMax maximum number of open streams
+     * @param pingMinNanos minimum interval between pings
+     */
+    record Limits(int streamsMax, long pingMinNanos) {}
 
     private SharedPort(
             PortTraffic traffic,
@@ -64,16 +73,16 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             @Nullable PortTls tls,
             CallGuard guard,
             ClientConnections connections,
-            long pingMinNanos) {
+            Limits limits) {
         this.traffic = traffic;
         this.connections = connections;
         this.http = http;
         this.tls = tls;
         this.guard = guard;
-        this.pingMinNanos = pingMinNanos;
+        this.limits = limits;
     }
 
-    /** Configures a server to share its port with HTTP and to limit the pings of its clients. */
+    /** Configures a server to share its port with HTTP and to limit the streams, headers and pings of its clients. */
     static void install(
             NettyServerBuilder builder,
             PortTraffic traffic,
@@ -81,8 +90,10 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             @Nullable PortTls tls,
             CallGuard guard,
             ClientConnections connections,
-            long pingMinNanos) {
-        builder.protocolNegotiator(new SharedPort(traffic, http, tls, guard, connections, pingMinNanos))
+            Limits limits) {
+        builder.protocolNegotiator(new SharedPort(traffic, http, tls, guard, connections, limits))
+                .maxConcurrentCallsPerConnection(limits.streamsMax())
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .permitKeepAliveTime(0, TimeUnit.NANOSECONDS) // PingAckDelay enforces the limit
                 .permitKeepAliveWithoutCalls(true);
         InternalNettyServerBuilder.setStatsEnabled(builder, false);
@@ -224,7 +235,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         private void sendSettings(ChannelHandlerContext context) {
             if (!settingsSent) {
                 settingsSent = true;
-                context.writeAndFlush(EMPTY_SETTINGS.duplicate());
+                context.writeAndFlush(earlySettings(context));
                 Runnable decide = () -> {
                     if (!context.isRemoved()) {
                         toGrpc(context);
@@ -234,12 +245,28 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             }
         }
 
+        /** Returns a SETTINGS frame with the limits. The later settings of gRPC and of HTTP are no stricter. */
+        private ByteBuf earlySettings(ChannelHandlerContext context) {
+            return context.alloc()
+                    .buffer()
+                    .writeMedium(2 * SETTING_BYTES)
+                    .writeByte(Http2FrameTypes.SETTINGS)
+                    .writeByte(0) // flags
+                    .writeInt(0) // stream
+                    .writeChar(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS)
+                    .writeInt(limits.streamsMax())
+                    .writeChar(Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE)
+                    .writeInt(METADATA_BYTES_MAX);
+        }
+
         private void toGrpc(ChannelHandlerContext context) {
+            StreamLimit.install(http2, limits.streamsMax());
             connections.remove(context.channel());
             connections.addGrpc(context.channel());
             context.pipeline().addAfter(context.name(), null, grpcHandler);
             context.pipeline()
-                    .addAfter(context.name(), null, new PingAckDelay(new PingedConnection(http2), pingMinNanos));
+                    .addAfter(
+                            context.name(), null, new PingAckDelay(new PingedConnection(http2), limits.pingMinNanos()));
             context.pipeline().addAfter(context.name(), null, new WriteTurns());
             events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(context, event)));
             context.pipeline().remove(this);

@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import java.time.InstantSource;
@@ -47,10 +48,15 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
     /** Threads for long requests of the gateway and for snapshots. */
     private static final int WORKERS = 2;
 
+    /** Clients open this many HTTP/2 streams before they know the limit, and Vert.x cannot refuse a single one. */
+    private static final int STREAMS_MIN = 100;
+
     private static final int START_SECONDS_MAX = 10;
     private static final int STOP_SECONDS_MAX = 1;
 
     private @Nullable Vertx vertx;
+
+    private volatile long streamsMax = Integer.MAX_VALUE;
 
     /** Creates an endpoint that does not listen yet. */
     public VertxHttpEndpoint() {}
@@ -59,6 +65,9 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
     public void start(String localAddress, Services services, ListenerSettings settings, Metrics metrics) {
         PrometheusMetrics shown = metrics instanceof PrometheusMetrics known ? known : new PrometheusMetrics();
         HttpSettings http = settings.httpSettings();
+        if (settings.concurrentStreamsMax() > 0) {
+            streamsMax = Math.max(STREAMS_MIN, Math.min(Integer.MAX_VALUE, settings.concurrentStreamsMax()));
+        }
         List<RouteSet> sets = new ArrayList<>();
         sets.add(
                 services instanceof ProxyServices proxy
@@ -108,10 +117,12 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         vertx = created;
     }
 
-    private static void listen(HttpExchange.Settings settings, String address, boolean http2) {
+    private void listen(HttpExchange.Settings settings, String address, boolean http2) {
         HttpServerOptions options = new HttpServerOptions()
                 .setMaxInitialLineLength(HEAD_BYTES_MAX)
                 .setMaxHeaderSize(HEAD_BYTES_MAX)
+                .setInitialSettings(
+                        new Http2Settings().setMaxConcurrentStreams(streamsMax).setMaxHeaderListSize(HEAD_BYTES_MAX))
                 .setWebSocketSubProtocols(List.of(WebSocketExchange.BEARER))
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setPerFrameWebSocketCompressionSupported(false)
