@@ -304,6 +304,7 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.offline",
                                 "dev.quorate.ctl.shell",
                                 "dev.quorate.ctl.v2",
+                                "dev.quorate.security",
                                 "javax.naming..",
                                 "org.jline.utils"),
                         80),

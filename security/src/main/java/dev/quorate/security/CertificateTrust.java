@@ -7,13 +7,15 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Trusts certificates that are signed by a trusted authority, are valid for the remote host and comply with the rules
- * of the configuration. Reads files and looks up names, so it must not be called on an event loop. Supports only
- * connections with an {@link SSLEngine}, which knows the remote host. Thread-safe.
+ * of the configuration. Reads files and looks up names, so it must not be called on an event loop. A server must use an
+ * {@link SSLEngine}, and a client an engine or an {@link SSLSocket}: these know the remote host. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code client/pkg/transport/listener.go}, {@code listener_tls.go}.
  */
@@ -53,7 +55,7 @@ final class CertificateTrust extends X509ExtendedTrustManager {
         authorities.verify(chain, Authorities.Purpose.CLIENT);
         checkRules(chain[0]);
         if (rules.clientAddress()) {
-            CertificateHosts.of(chain[0]).checkClient(requireHost(engine), resolver);
+            CertificateHosts.of(chain[0]).checkClient(requireHost(engine.getPeerHost()), resolver);
         }
         if (revoked != null) {
             revoked.check(chain);
@@ -62,16 +64,25 @@ final class CertificateTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        checkServer(chain, engine.getPeerHost());
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        SSLSession handshake = socket instanceof SSLSocket secured ? secured.getHandshakeSession() : null;
+        checkServer(chain, handshake == null ? null : handshake.getPeerHost());
+    }
+
+    private void checkServer(X509Certificate[] chain, @Nullable String host) throws CertificateException {
         if (authorities != null) {
             authorities.verify(chain, Authorities.Purpose.SERVER);
             CertificateHosts.of(chain[0])
-                    .checkServer(rules.serverName().isEmpty() ? requireHost(engine) : rules.serverName());
+                    .checkServer(rules.serverName().isEmpty() ? requireHost(host) : rules.serverName());
         }
         checkRules(chain[0]);
     }
 
-    private static String requireHost(SSLEngine engine) throws CertificateException {
-        String host = engine.getPeerHost();
+    private static String requireHost(@Nullable String host) throws CertificateException {
         if (host == null) {
             throw new CertificateException("tls: the remote host of the connection is unknown");
         }
@@ -100,11 +111,6 @@ final class CertificateTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        throw new CertificateException(ENGINE_REQUIRED);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
         throw new CertificateException(ENGINE_REQUIRED);
     }
 

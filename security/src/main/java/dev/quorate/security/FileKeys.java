@@ -52,7 +52,7 @@ final class FileKeys extends X509ExtendedKeyManager {
                 List.of(certFile, keyFile),
                 contents -> new Version(
                         Integer.toString(readVersions.incrementAndGet()),
-                        Identity.parse(contents.get(0), contents.get(1))));
+                        Identity.parse(certFile, contents.get(0), contents.get(1))));
     }
 
     /**

@@ -19,10 +19,11 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     /**
      * Parses a certificate file and a key file.
      *
+     * @param certName name of the certificate file, for errors
      * @throws IOException if they are malformed or do not match
      */
-    static Identity parse(byte[] certFile, byte[] keyFile) throws IOException {
-        List<X509Certificate> chain = PemFiles.certificates(certFile);
+    static Identity parse(String certName, byte[] certFile, byte[] keyFile) throws IOException {
+        List<X509Certificate> chain = PemFiles.certificates(certName, certFile);
         if (chain.isEmpty()) {
             throw new IOException("tls: failed to find any PEM data in certificate input");
         }
@@ -31,6 +32,12 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             throw new IOException("tls: private key does not match public key");
         }
         return new Identity(key, chain);
+    }
+
+    /** Omits the key, whose own text may contain its numbers. */
+    @Override
+    public String toString() {
+        return "Identity[" + chain.get(0).getSubjectX500Principal() + "]";
     }
 
     /** Returns whether the key is of a type, such as {@code EC} or {@code RSA}. */

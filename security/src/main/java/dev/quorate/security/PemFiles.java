@@ -1,59 +1,175 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.security.Der;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPrivateKeySpec;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
-/** Parses PEM files. Error messages are those of Go's {@code crypto/tls}, as in etcd. */
+/**
+ * Parses PEM files with the JDK alone, because the command line runs without Bouncy Castle. Error messages are those of
+ * Go's {@code crypto/tls}, as in etcd, and contain no part of a key.
+ */
 final class PemFiles {
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String END = "-----END ";
+    private static final String DASHES = "-----";
+    private static final byte INTEGER = 2; // tags of DER
+    private static final byte SEQUENCE = 0x30;
+    private static final byte TWO_LENGTH_OCTETS = (byte) 0x82;
+
     private PemFiles() {}
 
-    private static PEMParser parser(byte[] content) {
-        return new PEMParser(new InputStreamReader(new ByteArrayInputStream(content), StandardCharsets.ISO_8859_1));
+    private record Block(String label, Bytes der) {}
+
+    /** Like Go, skips text between the blocks, and blocks that are incomplete or not Base64. */
+    private static List<Block> blocks(byte[] content) {
+        List<Block> blocks = new ArrayList<>();
+        String label = null;
+        StringBuilder body = new StringBuilder();
+        for (String each : new String(content, StandardCharsets.ISO_8859_1).split("\n", -1)) {
+            String line = each.strip();
+            if (line.startsWith(BEGIN) && line.endsWith(DASHES)) {
+                label = line.substring(BEGIN.length(), line.length() - DASHES.length());
+                body.setLength(0);
+            } else if (label != null && line.startsWith(END)) {
+                byte[] der = decode(body.toString());
+                if (der.length > 0) {
+                    blocks.add(new Block(label, Bytes.copyOf(der)));
+                }
+                label = null;
+            } else if (label != null && line.indexOf(':') < 0) { // headers have a colon
+                body.append(line.replace(" ", "").replace("\t", ""));
+            }
+        }
+        return blocks;
     }
 
-    /** Reads all certificates of a file, in their order. The result may be empty. */
-    static List<X509Certificate> certificates(byte[] content) throws IOException {
+    private static byte[] decode(String base64) {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            return new byte[0];
+        }
+    }
+
+    /**
+     * Reads all certificates of a file in PEM or DER, in their order. The result may be empty.
+     *
+     * @param file name of the file, for errors
+     */
+    static List<X509Certificate> certificates(String file, byte[] content) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
-        JcaX509CertificateConverter converter = new JcaX509CertificateConverter();
-        try (PEMParser parser = parser(content)) {
-            for (Object object = parser.readObject(); object != null; object = parser.readObject()) {
-                if (object instanceof X509CertificateHolder holder) {
-                    certificates.add(converter.getCertificate(holder));
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            if (content.length > 1 && content[0] == SEQUENCE && content[1] == TWO_LENGTH_OCTETS) {
+                for (Certificate each : factory.generateCertificates(new ByteArrayInputStream(content))) {
+                    certificates.add((X509Certificate) each);
+                }
+                return certificates;
+            }
+            for (Block block : blocks(content)) {
+                if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
+                    certificates.add((X509Certificate)
+                            factory.generateCertificate(new ByteArrayInputStream(block.der.toArray())));
                 }
             }
         } catch (CertificateException e) {
-            throw new IOException("x509: malformed certificate: " + e.getMessage(), e);
+            throw new IOException(CertificateErrors.unreadable("in " + file, e), e);
         }
         return certificates;
     }
 
-    /** Reads the first private key of a file. */
+    /** Reads the first private key of a file: PKCS #8, PKCS #1 or SEC 1, not encrypted. */
     static PrivateKey key(byte[] content) throws IOException {
-        JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-        try (PEMParser parser = parser(content)) {
-            for (Object object = parser.readObject(); object != null; object = parser.readObject()) {
-                if (object instanceof PEMKeyPair pair) {
-                    return converter.getPrivateKey(pair.getPrivateKeyInfo());
-                }
-                if (object instanceof PrivateKeyInfo info) {
-                    return converter.getPrivateKey(info);
+        for (Block block : blocks(content)) {
+            if (block.label.endsWith("PRIVATE KEY")) {
+                try {
+                    return decodeKey(block.der.toArray());
+                } catch (GeneralSecurityException | IOException | BufferUnderflowException e) {
+                    throw new IOException(
+                            "tls: failed to parse private key: it must be an RSA, ECDSA or Ed25519 key without a password",
+                            e);
                 }
             }
         }
         throw new IOException("tls: failed to find any PEM data in key input");
+    }
+
+    /** Like Go, ignores the label. All formats begin with a version, and differ in the type of the next field. */
+    private static PrivateKey decodeKey(byte[] der) throws GeneralSecurityException, IOException {
+        ByteBuffer fields = Der.next(ByteBuffer.wrap(der));
+        Der.next(fields);
+        return switch (fields.duplicate().get()) {
+            case SEQUENCE -> pkcs8(der);
+            case INTEGER -> pkcs1(fields);
+            default -> sec1(fields);
+        };
+    }
+
+    private static PrivateKey pkcs8(byte[] der) throws GeneralSecurityException {
+        InvalidKeySpecException failure = new InvalidKeySpecException("unknown type of key");
+        for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
+            try {
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
+            } catch (InvalidKeySpecException e) {
+                failure.addSuppressed(e);
+            }
+        }
+        throw failure;
+    }
+
+    /** The fields have the order of the parameters (RFC 8017, appendix A.1.2). */
+    private static PrivateKey pkcs1(ByteBuffer fields) throws GeneralSecurityException {
+        return KeyFactory.getInstance("RSA")
+                .generatePrivate(new RSAPrivateCrtKeySpec(
+                        number(fields),
+                        number(fields),
+                        number(fields),
+                        number(fields),
+                        number(fields),
+                        number(fields),
+                        number(fields),
+                        number(fields)));
+    }
+
+    /** The fields are the secret and the name of the curve (RFC 5915, section 3). */
+    private static PrivateKey sec1(ByteBuffer fields) throws GeneralSecurityException, IOException {
+        BigInteger secret = number(fields);
+        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+        curve.init(next(fields));
+        return KeyFactory.getInstance("EC")
+                .generatePrivate(new ECPrivateKeySpec(secret, curve.getParameterSpec(ECParameterSpec.class)));
+    }
+
+    private static BigInteger number(ByteBuffer fields) {
+        return new BigInteger(1, next(fields));
+    }
+
+    private static byte[] next(ByteBuffer fields) {
+        ByteBuffer field = Der.next(fields);
+        byte[] content = new byte[field.remaining()];
+        field.get(content);
+        return content;
     }
 }

@@ -5,8 +5,10 @@
  * <p>Starting points: {@link dev.quorate.security.PemTls}, {@link dev.quorate.security.CertificateTrust},
  * {@link dev.quorate.security.Credentials}.
  *
- * <p>Bouncy Castle reads and writes the files; the JDK implements TLS and validates certificate paths. No security
- * provider is registered in the JVM, because it may belong to an embedding program.
+ * <p>The JDK parses certificates and their keys, implements TLS and validates certificate paths. Bouncy Castle creates
+ * certificates and reads revocation lists and the keys of tokens. {@link dev.quorate.security.PemTls#loadClient} must
+ * work without it, because the command line does not have it. No security provider is registered in the JVM, because it
+ * may belong to an embedding program.
  *
  * <p>Source: etcd v3.7.1, {@code client/pkg/transport/listener.go}, {@code client/pkg/tlsutil}.
  */

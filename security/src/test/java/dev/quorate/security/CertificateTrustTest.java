@@ -9,16 +9,19 @@ import dev.quorate.api.security.CertificateRules;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
+import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -241,6 +244,39 @@ class CertificateTrustTest {
         Files.write(certificate.key(), oldKey);
         assertThat(tls.server().keys().chooseEngineServerAlias("EC", null, null))
                 .isNull();
+    }
+
+    /** The distribution gives the command line this module without its libraries. */
+    @Test
+    void connectsAsAClientWithoutLibraries() throws IOException, ReflectiveOperationException {
+        ClassLoader withoutLibraries = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            public Class<?> loadClass(String name) throws ClassNotFoundException {
+                if (name.matches("(org\\.bouncycastle|org\\.jose4j|at\\.favre)\\..*")) {
+                    throw new ClassNotFoundException(name);
+                }
+                return name.startsWith("dev.quorate.security.") ? define(name) : super.loadClass(name);
+            }
+
+            private Class<?> define(String name) throws ClassNotFoundException {
+                try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+                    byte[] code = Objects.requireNonNull(in).readAllBytes();
+                    return defineClass(name, code, 0, code.length);
+                } catch (IOException e) {
+                    throw new ClassNotFoundException(name, e);
+                }
+            }
+        };
+        TlsProvider provider = withoutLibraries
+                .loadClass(PemTls.class.getName())
+                .asSubclass(TlsProvider.class)
+                .getConstructor()
+                .newInstance();
+        TlsSettings settings = settings(CertificateRules.NONE, "", authority.issue("member", localhost()));
+        handshake(
+                new PemTls().load(settings).server().newContext(),
+                provider.loadClient(settings).newContext(),
+                "127.0.0.1");
     }
 
     private static Object serial(Tls tls, String alias) {

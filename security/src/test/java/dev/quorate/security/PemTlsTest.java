@@ -40,8 +40,8 @@ class PemTlsTest {
 
     @Test
     void createsACertificateForTheGivenHostsAndYears() throws Exception {
-        X509Certificate certificate =
-                PemFiles.certificates(ParsedFiles.read(made().certFile())).get(0);
+        X509Certificate certificate = PemFiles.certificates("cert.pem", ParsedFiles.read(made().certFile()))
+                .get(0);
         assertThat(certificate.getSubjectAlternativeNames())
                 .extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("127.0.0.1", "localhost", "0:0:0:0:0:0:0:1");

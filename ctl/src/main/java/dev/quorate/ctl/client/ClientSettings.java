@@ -92,6 +92,12 @@ public record ClientSettings(
     public record Credentials(String user, String password, String token) {
         /** No identity. */
         public static final Credentials NONE = new Credentials("", "", "");
+
+        /** Omits password and token. */
+        @Override
+        public String toString() {
+            return "Credentials[user=" + user + "]";
+        }
     }
 
     /**

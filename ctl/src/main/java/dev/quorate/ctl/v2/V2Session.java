@@ -46,7 +46,11 @@ final class V2Session {
             List<URI> endpoints = endpoints();
             Certificates files =
                     new Certificates(setting("cert-file"), setting("key-file"), setting("ca-file"), "", true, false);
-            SSLContext tls = files.isConfigured() ? files.context() : null;
+            boolean secured = files.isConfigured();
+            for (URI endpoint : endpoints) {
+                secured |= "https".equalsIgnoreCase(endpoint.getScheme());
+            }
+            SSLContext tls = secured ? files.context() : null;
             String credentials = credentials();
             for (URI endpoint : endpoints) {
                 V2Client client = new V2Client(List.of(endpoint), credentials, tls);
