@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.app;
 
+import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.RevisionChanges;
 import dev.quorate.watch.WatchHistory;
 import dev.quorate.watch.WatchHub;
@@ -21,13 +22,17 @@ import org.jspecify.annotations.Nullable;
  * hub or storage fails; exceptions from the callbacks of watch streams do not reach it.
  */
 final class WatchDispatcher implements Runnable, Executor {
-    private static final int CHANGES_MAX = 100_000;
+    /** The queue is full beyond this size. It exceeds it by at most one batch of the apply thread. */
+    private static final long BYTES_MAX = 16 << 20;
+
+    /** Estimated size of a change without its record. */
+    private static final int CHANGE_BYTES = 160;
 
     private final WatchHub hub;
     private final WatchHistory history;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private List<RevisionChanges> queue = new ArrayList<>();
-    private int queuedChanges;
+    private long queuedBytes;
     private boolean gap;
     private volatile boolean woken;
     private volatile boolean stopped;
@@ -46,18 +51,26 @@ final class WatchDispatcher implements Runnable, Executor {
         boolean first;
         synchronized (this) {
             first = queue.isEmpty();
-            if (queuedChanges > CHANGES_MAX) {
+            if (queuedBytes > BYTES_MAX) {
                 gap = true;
             } else {
                 for (RevisionChanges change : changes) {
                     queue.add(change);
-                    queuedChanges += change.changes().size();
+                    queuedBytes += sizeOf(change);
                 }
             }
         }
         if (first) {
             wake();
         }
+    }
+
+    private static long sizeOf(RevisionChanges revision) {
+        long bytes = 0;
+        for (Change change : revision.changes()) {
+            bytes += CHANGE_BYTES + change.record().length();
+        }
+        return bytes;
     }
 
     /** Called when a snapshot was installed. The store has then advanced by revisions that were not offered. */
@@ -121,7 +134,7 @@ final class WatchDispatcher implements Runnable, Executor {
                 return;
             }
             queue = new ArrayList<>();
-            queuedChanges = 0;
+            queuedBytes = 0;
             gap = false;
         }
         if (!taken.isEmpty()) {

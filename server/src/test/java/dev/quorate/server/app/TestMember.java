@@ -47,6 +47,11 @@ final class TestMember implements AutoCloseable {
     /** Thrown by each storage operation; null while storage works. */
     volatile @Nullable StorageException broken;
 
+    /** Counts the storage operations of the thread of the test. */
+    final AtomicLong storageCalls = new AtomicLong();
+
+    private final Thread testThread = Thread.currentThread();
+
     final FakePeers peers = new FakePeers();
     final CountedMetrics metrics = new CountedMetrics();
     final CompletableFuture<Throwable> fault = new CompletableFuture<>();
@@ -78,6 +83,9 @@ final class TestMember implements AutoCloseable {
         StorageException failure = broken;
         if (failure != null) {
             throw failure;
+        }
+        if (Thread.currentThread().equals(testThread)) {
+            storageCalls.incrementAndGet();
         }
         if (method.getName().equals("flush")) {
             flushesOnPool.add(onPool.get());
