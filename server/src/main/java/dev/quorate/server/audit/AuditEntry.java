@@ -19,7 +19,7 @@ import java.util.Base64;
  */
 record AuditEntry(
         long wallMillis, String user, String client, Subject subject, Outcome outcome, String error, long revision) {
-    /** Estimated size of an entry without its keys. */
+    /** Estimated size of an entry without its keys and texts. */
     private static final int OVERHEAD_BYTES = 300;
 
     enum Outcome {
@@ -34,7 +34,7 @@ record AuditEntry(
 
     /** Returns the approximate size of the entry in memory. */
     long sizeBytes() {
-        return OVERHEAD_BYTES + subject.sizeBytes();
+        return OVERHEAD_BYTES + 2L * (user.length() + error.length()) + subject.sizeBytes();
     }
 
     /** Returns the line, including the line feed. */
@@ -64,6 +64,9 @@ record AuditEntry(
                 quote(line, subject.names().get(i));
             }
             line.append(']');
+        }
+        if (subject.namesOmitted() > 0) {
+            line.append(",\"names_omitted\":").append(subject.namesOmitted());
         }
     }
 

@@ -63,10 +63,10 @@ record CallAudit(AuditLog log, Caller caller, Function<Caller, String> users) {
         if (failure != null) {
             Throwable cause = EtcdException.causeOf(failure);
             outcome = isDenial(cause) ? AuditEntry.Outcome.DENIED : AuditEntry.Outcome.FAILED;
-            error = textOf(cause);
+            error = Subject.cut(textOf(cause));
         }
         // When the call began, this member may not have applied the login yet.
-        String known = user.isEmpty() ? users.apply(caller) : user;
+        String known = Subject.cut(user.isEmpty() ? users.apply(caller) : user);
         log.add(new AuditEntry(log.wallMillis(), known, caller.address(), subject, outcome, error, revision));
     }
 

@@ -16,20 +16,32 @@ import java.util.List;
  * Method and arguments of a call. Holds copies of the keys, so that the request with its values can be released.
  *
  * @param method full name of the RPC
- * @param names users, roles, leases and members that the call names
+ * @param names users, roles, leases and members that the call names, each cut at {@value #TEXT_CHARS_MAX} characters
+ * @param namesOmitted number of further names
  * @param keys keys and ranges of the request, each cut at {@value #KEY_BYTES_MAX} bytes
  * @param keysOmitted number of further keys and ranges
  */
-record Subject(String method, List<String> names, List<KeyRange> keys, int keysOmitted) {
+record Subject(String method, List<String> names, int namesOmitted, List<KeyRange> keys, int keysOmitted) {
     private static final int KEY_BYTES_MAX = 1024;
     private static final int KEYS_MAX = 100;
+    private static final int TEXT_CHARS_MAX = 1024;
+    private static final int NAMES_MAX = 100;
 
     static Subject ofNames(String method, String... names) {
-        return new Subject(method, List.of(names), List.of(), 0);
+        return new Subject(method, List.of(), 0, List.of(), 0).withNames(List.of(names));
     }
 
     Subject withNames(List<String> value) {
-        return new Subject(method, value, keys, keysOmitted);
+        List<String> kept = value.stream().limit(NAMES_MAX).map(Subject::cut).toList();
+        return new Subject(method, kept, value.size() - kept.size(), keys, keysOmitted);
+    }
+
+    /** Returns the start of a text that a client has chosen. Does not split a surrogate pair. */
+    static String cut(String text) {
+        if (text.length() <= TEXT_CHARS_MAX) {
+            return text;
+        }
+        return text.substring(0, TEXT_CHARS_MAX - (Character.isLowSurrogate(text.charAt(TEXT_CHARS_MAX)) ? 1 : 0));
     }
 
     /** Returns a call that names a lease or a member. */
@@ -38,7 +50,7 @@ record Subject(String method, List<String> names, List<KeyRange> keys, int keysO
     }
 
     static Subject ofRange(String method, KeyRange range) {
-        return new Subject(method, List.of(), List.of(copy(range)), 0);
+        return new Subject(method, List.of(), 0, List.of(copy(range)), 0);
     }
 
     static Subject ofKey(String method, Bytes key) {
@@ -51,7 +63,7 @@ record Subject(String method, List<String> names, List<KeyRange> keys, int keysO
         List<KeyRange> kept =
                 ranges.stream().distinct().limit(KEYS_MAX).map(Subject::copy).toList();
         return new Subject(
-                method, List.of(), kept, (int) ranges.stream().distinct().count() - kept.size());
+                method, List.of(), 0, kept, (int) ranges.stream().distinct().count() - kept.size());
     }
 
     private static void collect(RequestOp operation, List<KeyRange> ranges) {
@@ -88,6 +100,9 @@ record Subject(String method, List<String> names, List<KeyRange> keys, int keysO
 
     long sizeBytes() {
         long size = 0;
+        for (String name : names) {
+            size += 50 + 2L * name.length();
+        }
         for (KeyRange range : keys) {
             size += 150 + range.key().length() + range.end().length();
         }

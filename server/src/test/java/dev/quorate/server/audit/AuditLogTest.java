@@ -148,4 +148,26 @@ class AuditLogTest {
         String missing = folder.resolve("missing/audit.log").toString();
         assertThatThrownBy(() -> AuditLog.open(missing, CLOCK, metrics)).isInstanceOf(IOException.class);
     }
+
+    private void deny(String... names) {
+        audit.denied(Subject.ofNames("Auth/Authenticate", names), EtcdError.AUTH_FAILED.exception());
+    }
+
+    @Test
+    void cutsLongNamesAndLongListsOfNames() throws IOException {
+        deny("n".repeat(1 << 20), "n".repeat(1023) + "😀");
+        deny("n,".repeat(150).split(",", 150));
+        List<String> lines = lines();
+        assertThat(lines.get(0)).contains("\"names\":[\"" + "n".repeat(1024) + "\",\"" + "n".repeat(1023) + "\"],");
+        assertThat(lines.get(1)).contains("\"names\":[" + "\"n\",".repeat(99) + "\"n\"],\"names_omitted\":50,");
+    }
+
+    @Test
+    void countsNamesAsPendingBytes() {
+        String name = "n".repeat(1024);
+        for (long bytes = 0; bytes <= AuditLog.PENDING_BYTES_MAX; bytes += name.length()) {
+            deny(name);
+        }
+        assertThat(metrics.value(DROPPED)).isPositive();
+    }
 }
