@@ -20,10 +20,10 @@ import dev.quorate.proxy.service.Upstream;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +33,13 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
     /** Maximum number of renewal streams, one per token. Beyond it, the least recently used stream is closed. */
     private static final int RENEWALS_MAX = 1000;
 
+    /** Maximum total length of their tokens, which the proxy cannot check. */
+    private static final int TOKEN_CHARS_MAX = 4 << 20;
+
     private final ConnectionSettings settings;
     private final Endpoints endpoints;
     private final Map<String, Renewals> renewals = new LinkedHashMap<>(16, 0.75f, true); // by token; guarded by itself
+    private long tokenChars; // guarded by the renewals
 
     private GrpcUpstream(ConnectionSettings settings) {
         this.settings = settings;
@@ -91,18 +95,23 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
     @Override
     public Leases leases(Caller caller) {
         Calls calls = calls(caller);
-        return new RemoteLeases(calls, renewals(caller, calls));
+        return new RemoteLeases(calls, () -> renewals(caller, calls));
     }
 
     private Renewals renewals(Caller caller, Calls calls) {
         synchronized (renewals) {
-            Renewals known = renewals.computeIfAbsent(caller.token(), token -> new Renewals(calls));
-            if (renewals.size() > RENEWALS_MAX) {
-                Iterator<Renewals> oldest = renewals.values().iterator();
-                Renewals unused = oldest.next();
-                oldest.remove();
-                unused.close();
+            Renewals known = renewals.get(caller.token());
+            if (known != null) {
+                return known;
             }
+            tokenChars += caller.token().length();
+            while (!renewals.isEmpty() && (renewals.size() >= RENEWALS_MAX || tokenChars > TOKEN_CHARS_MAX)) {
+                String oldest = renewals.keySet().iterator().next();
+                tokenChars -= oldest.length();
+                Objects.requireNonNull(renewals.remove(oldest)).close();
+            }
+            known = new Renewals(calls);
+            renewals.put(caller.token(), known);
             return known;
         }
     }

@@ -12,14 +12,15 @@ import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.LeaseTimeToLiveRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Lease service of the members.
  *
  * @param calls calls of the caller
- * @param renewals renewals of the caller
+ * @param renewals returns the renewals of the caller
  */
-record RemoteLeases(Calls calls, Renewals renewals) implements Leases {
+record RemoteLeases(Calls calls, Supplier<Renewals> renewals) implements Leases {
     private static final String SERVICE = "etcdserverpb.Lease/";
 
     @Override
@@ -38,7 +39,7 @@ record RemoteLeases(Calls calls, Renewals renewals) implements Leases {
 
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
-        return renewals.renew(id);
+        return renewals.get().renew(id);
     }
 
     @Override

@@ -60,17 +60,18 @@ final class KvCache {
      */
     synchronized void add(RangeRequest request, RangeResponse response) {
         boolean stale = request.revision() <= 0 && response.header().revision() < writeRevision;
-        int size = ResponseMessages.sizeMax(response);
+        long size = sizeOf(request, response);
         if (stale || size > bytesMax / SHARE_MAX) {
             return;
         }
+        RangeRequest kept = compact(request);
         RangeResponse before = responses
-                .computeIfAbsent(request.range(), range -> new HashMap<>())
-                .put(request, response);
-        bytes += size - (before == null ? 0 : ResponseMessages.sizeMax(before));
+                .computeIfAbsent(kept.range(), range -> new HashMap<>())
+                .put(kept, response);
+        bytes += size - (before == null ? 0 : sizeOf(kept, before));
         count += before == null ? 1 : 0;
         if (!request.range().isSingle()) {
-            ranges.add(request.range());
+            ranges.add(kept.range());
         }
         Iterator<KeyRange> oldest = List.copyOf(
                         count > RESPONSES_MAX || bytes > bytesMax ? responses.keySet() : Set.<KeyRange>of())
@@ -80,11 +81,34 @@ final class KvCache {
         }
     }
 
+    private static long sizeOf(RangeRequest request, RangeResponse response) {
+        KeyRange range = request.range();
+        return (long) range.key().length() + range.end().length() + ResponseMessages.sizeMax(response);
+    }
+
+    /** Returns an equal request that does not retain its message, which unknown fields can make large. */
+    private static RangeRequest compact(RangeRequest request) {
+        return new RangeRequest(
+                new KeyRange(
+                        request.range().key().compact(), request.range().end().compact()),
+                request.limit(),
+                request.revision(),
+                request.sortOrder(),
+                request.sortTarget(),
+                request.serializable(),
+                request.keysOnly(),
+                request.countOnly(),
+                request.minModRevision(),
+                request.maxModRevision(),
+                request.minCreateRevision(),
+                request.maxCreateRevision());
+    }
+
     private void remove(KeyRange range) {
         Map<RangeRequest, RangeResponse> removed = responses.remove(range);
         if (removed != null) {
             count -= removed.size();
-            removed.values().forEach(response -> bytes -= ResponseMessages.sizeMax(response));
+            removed.forEach((request, response) -> bytes -= sizeOf(request, response));
             ranges.remove(range);
         }
     }

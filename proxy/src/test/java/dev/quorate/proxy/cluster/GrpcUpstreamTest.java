@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs against a server that records the calls. The test sends the responses. */
 class GrpcUpstreamTest {
@@ -54,6 +55,7 @@ class GrpcUpstreamTest {
     void start() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
+                .maxInboundMetadataSize(1 << 20)
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
                     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
@@ -157,5 +159,17 @@ class GrpcUpstreamTest {
                         .put(PutRequest.of(Bytes.utf8("a"), Bytes.wrap(new byte[1000])))
                         .join())
                 .hasMessageContaining("trying to send message larger than max (1006 vs. 1000)");
+    }
+
+    @Test
+    @Timeout(30)
+    void closesTheOldestRenewalsWhenTheirTokensAreTooLong() throws InterruptedException {
+        CompletableFuture<?> oldest =
+                upstream.leases(Caller.client("first", "", "")).keepAlive(7);
+        received.take();
+        for (int i = 0; i < 70; i++) {
+            upstream.leases(Caller.client(i + "t".repeat(64_000), "", "")).keepAlive(8);
+        }
+        assertThatThrownBy(oldest::get).hasMessageContaining("the proxy no longer needs the stream");
     }
 }

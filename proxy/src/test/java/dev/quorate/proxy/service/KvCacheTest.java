@@ -95,4 +95,15 @@ class KvCacheTest {
         cache.add(read(KeyRange.single(key("huge"))), response(5, 100_000));
         assertThat(cache.get(read(KeyRange.single(key("huge"))))).isNull();
     }
+
+    @Test
+    void countsTheKeysOfRequests() {
+        for (int i = 0; i < 100; i++) {
+            cache.add(read(new KeyRange(key(i + "k".repeat(25_000)), key("z".repeat(25_000)))), response(5, 0));
+        }
+        assertThat(cache.size()).isEqualTo(20);
+        cache.invalidate(List.of(new KeyRange(key("0"), KeyRange.FROM_KEY)), 5);
+        cache.add(read(KeyRange.single(key("k".repeat(100_000)))), response(5, 0));
+        assertThat(cache.size()).isZero();
+    }
 }
