@@ -55,7 +55,8 @@ public final class SimpleTokens {
      */
     synchronized void add(String token, Bytes user, long nowNanos) {
         removeExpired(nowNanos);
-        sessions.put(token, new Session(user.toUtf8(), nowNanos + ttlNanos));
+        // The sessions of a user share its name, which may have 32 KiB.
+        sessions.put(token, new Session(user.toUtf8().intern(), nowNanos + ttlNanos));
         if (sessions.size() > countMax) {
             Iterator<?> oldest = sessions.values().iterator();
             oldest.next();

@@ -4,6 +4,7 @@ package dev.quorate.security;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.security.TokenSigner;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jose4j.json.JsonUtil;
@@ -24,20 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class JwtSigner implements TokenSigner {
     private static final double MILLIS = 1000;
     private static final int VERIFIED_MAX = 4096;
+    private static final int VERIFIED_CHARS_MAX = 4 << 20;
     private static final int ED25519_SIGNATURE_CHARS = 86;
 
     private final JwtOptions options;
     private final AlgorithmConstraints constraints;
 
     /** Tokens with a valid signature, since checking one takes up to a millisecond. Sorted by last use. */
-    private final Map<String, Claims> verified = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+    private final Map<String, Claims> verified = new LinkedHashMap<>(16, 0.75f, true);
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Claims> eldest) {
-            return size() > VERIFIED_MAX;
-        }
-    };
+    /** Total length of the verified tokens. Guarded by {@link #verified}. */
+    private long verifiedChars;
 
     JwtSigner(JwtOptions options) {
         this.options = options;
@@ -77,11 +75,20 @@ final class JwtSigner implements TokenSigner {
             if (claims == null) {
                 return null;
             }
-            synchronized (verified) {
-                verified.put(token, claims);
-            }
+            remember(token, claims);
         }
         return nowMillis >= claims.firstMillis && nowMillis < claims.endMillis ? claims.content : null;
+    }
+
+    private void remember(String token, Claims claims) {
+        synchronized (verified) {
+            verifiedChars += verified.put(token, claims) == null ? token.length() : 0;
+            Iterator<String> oldest = verified.keySet().iterator();
+            while (verified.size() > VERIFIED_MAX || verifiedChars > VERIFIED_CHARS_MAX) {
+                verifiedChars -= oldest.next().length();
+                oldest.remove();
+            }
+        }
     }
 
     private @Nullable Claims claims(String token) {

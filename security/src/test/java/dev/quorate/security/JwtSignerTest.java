@@ -185,4 +185,17 @@ class JwtSignerTest {
             }
         }
     }
+
+    @Test
+    void remembersTokensUpToATotalLength() throws Exception {
+        TokenSigner signer = shared();
+        String token = signer.sign(ALICE, NOW);
+        Content remembered = signer.verify(token, NOW);
+        assertThat(signer.verify(token, NOW)).isSameAs(remembered);
+        for (int i = 0; i < 80; i++) {
+            Content large = new Content("n".repeat(40_000), i);
+            assertThat(signer.verify(signer.sign(large, NOW), NOW)).isEqualTo(large);
+        }
+        assertThat(signer.verify(token, NOW)).isEqualTo(ALICE).isNotSameAs(remembered);
+    }
 }

@@ -17,6 +17,9 @@ public record Caller(boolean trusted, String user, String token, String certific
     /** The program that embeds the member. */
     public static final Caller TRUSTED = new Caller(true, "", "", "", "");
 
+    /** Maximum length of a token. Longer tokens are invalid. */
+    public static final int TOKEN_CHARS_MAX = 64 << 10;
+
     /**
      * Returns the program that embeds the member, with the permissions of a user.
      *

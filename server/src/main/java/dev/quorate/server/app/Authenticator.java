@@ -81,6 +81,9 @@ final class Authenticator {
     }
 
     private @Nullable Identity verify(TokenSigner verifier, String token) {
+        if (token.length() > Caller.TOKEN_CHARS_MAX) {
+            return null;
+        }
         try {
             TokenSigner.Content content = verifier.verify(token, clock.wallMillis());
             return content == null ? null : new Identity(content.user(), content.revision());

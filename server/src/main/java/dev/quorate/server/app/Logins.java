@@ -5,8 +5,10 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.AuthenticateResponse;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.security.PasswordHasher;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
@@ -59,7 +61,10 @@ final class Logins {
      * @return the token. Fails with {@code AUTH_NOT_ENABLED}, {@code AUTH_FAILED} or {@code NO_PASSWORD_USER}
      */
     CompletableFuture<AuthenticateResponse> logIn(String address, Bytes name, Bytes password) {
-        return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(address, name, password));
+        // A pending login retains the password. The extra byte keeps a long one different from all that can be set.
+        int length = Math.min(password.length(), PasswordHasher.PASSWORD_BYTES_MAX + 1);
+        Bytes kept = Bytes.copyOf(password.toArray(), 0, length);
+        return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(address, name, kept));
     }
 
     private CompletableFuture<AuthenticateResponse> checkAndLogIn(String address, Bytes name, Bytes password) {
@@ -101,7 +106,11 @@ final class Logins {
     /** Throws only {@link EtcdException}, because other exceptions on the pool for reads stop the member. */
     private String sign(TokenSigner present, Bytes user, long revision) {
         try {
-            return present.sign(new TokenSigner.Content(user.toUtf8(), revision), clock.wallMillis());
+            String token = present.sign(new TokenSigner.Content(user.toUtf8(), revision), clock.wallMillis());
+            if (token.length() > Caller.TOKEN_CHARS_MAX) {
+                throw new EtcdException(StatusCode.INVALID_ARGUMENT, "auth: user name is too long for a signed token");
+            }
+            return token;
         } catch (EtcdException e) {
             throw e;
         } catch (RuntimeException e) {

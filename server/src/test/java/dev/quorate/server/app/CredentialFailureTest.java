@@ -26,6 +26,9 @@ class CredentialFailureTest {
     private static final Bytes KEY = Bytes.utf8("key");
 
     private static final class FailingLibrary implements PasswordHasher, TokenSigner {
+        private int checkedBytes;
+        private int verifiedChars;
+
         @Override
         public Bytes hash(Bytes password, int cost) {
             return password;
@@ -33,6 +36,7 @@ class CredentialFailureTest {
 
         @Override
         public boolean matches(Bytes password, Bytes hash) {
+            checkedBytes = password.length();
             if (hash.toUtf8().equals("malformed")) {
                 throw new IllegalArgumentException("invalid cost");
             }
@@ -46,6 +50,7 @@ class CredentialFailureTest {
 
         @Override
         public Content verify(String token, long nowMillis) {
+            verifiedChars = token.length();
             throw new ClassCastException(token);
         }
     }
@@ -93,5 +98,20 @@ class CredentialFailureTest {
     void failsALoginWhoseTokenCannotBeSigned() {
         assertThatThrownBy(() -> get(client.auth().authenticate("root", "123")))
                 .hasRootCauseMessage("auth: failed to sign a token; see the log of the member");
+    }
+
+    @Test
+    void passesNoLongTokenToTheSigner() {
+        for (int length : new int[] {Caller.TOKEN_CHARS_MAX, Caller.TOKEN_CHARS_MAX + 1}) {
+            Services caller = test.services().as(Caller.client("t".repeat(length), "", ""));
+            fails(caller.kv().range(RangeRequest.of(KEY)), EtcdError.INVALID_AUTH_TOKEN);
+            assertThat(library.verifiedChars).isEqualTo(Caller.TOKEN_CHARS_MAX);
+        }
+    }
+
+    @Test
+    void keepsOnlyTheStartOfALongPassword() {
+        fails(client.auth().authenticate("root", "p".repeat(1 << 20)), EtcdError.AUTH_FAILED);
+        assertThat(library.checkedBytes).isEqualTo(PasswordHasher.PASSWORD_BYTES_MAX + 1);
     }
 }

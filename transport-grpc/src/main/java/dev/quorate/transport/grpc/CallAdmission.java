@@ -100,6 +100,9 @@ final class CallAdmission {
         if (version != null && !version.isUtf8()) {
             return Failures.statusOf(EtcdError.INVALID_CLIENT_API_VERSION.exception());
         }
+        if (token(headers).length() > Caller.TOKEN_CHARS_MAX) {
+            return Failures.statusOf(EtcdError.INVALID_AUTH_TOKEN.exception());
+        }
         if (requiresLeader(headers) && !services.health().hasLeader()) {
             return Failures.statusOf(EtcdError.NO_LEADER.exception());
         }

@@ -17,6 +17,9 @@ final class ClientVersionCounters {
     /** Clients choose their version freely. Further versions are counted as unknown. */
     private static final int VERSIONS_MAX = 100;
 
+    /** Longer versions are counted as unknown, since a label is kept forever. */
+    private static final int VERSION_CHARS_MAX = 64;
+
     private final Metrics metrics;
     private final String type;
     private final Map<String, Metrics.Counter> counters = new ConcurrentHashMap<>();
@@ -51,6 +54,8 @@ final class ClientVersionCounters {
         if (known != null) {
             return known;
         }
-        return counters.size() < VERSIONS_MAX ? counters.computeIfAbsent(version, this::counter) : unknown;
+        return counters.size() < VERSIONS_MAX && version.length() <= VERSION_CHARS_MAX
+                ? counters.computeIfAbsent(version, this::counter)
+                : unknown;
     }
 }

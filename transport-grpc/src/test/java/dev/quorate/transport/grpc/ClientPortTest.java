@@ -27,7 +27,9 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -209,6 +211,35 @@ class ClientPortTest {
         assertThat(admission.refusal(RpcTable.WATCH, version("3.7é".getBytes(StandardCharsets.UTF_8))))
                 .isNull();
         assertThat(admission.refusal(RpcTable.WATCH, new Metadata())).isNull();
+    }
+
+    @Test
+    void rejectsALongToken() {
+        member.answer("Kv.put", new PutResponse(HEADER, null));
+        CallAdmission admission = new CallAdmission(member.services(), MESSAGE_BYTES_MAX);
+        Metadata.Key<String> token = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+        Metadata headers = new Metadata();
+
+        headers.put(token, "t".repeat(65_536));
+        assertThat(admission.refusal(RpcTable.WATCH, headers)).isNull();
+        headers.put(token, "t".repeat(65_537));
+        assertThat(member.failure(PUT, put(1), headers)).isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
+    }
+
+    @Test
+    void usesNoLongClientVersionAsALabel() {
+        List<String> labels = new ArrayList<>();
+        Metrics metrics = (Metrics) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Metrics.class}, (proxy, method, arguments) -> {
+                    labels.add(((String[]) arguments[2])[3]);
+                    return method.invoke(Metrics.NONE, arguments);
+                });
+        ClientVersionCounters counters = new ClientVersionCounters(metrics, "unary");
+
+        counters.count(version("3".repeat(65).getBytes(StandardCharsets.UTF_8)));
+        counters.count(version("3.7".getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(labels).containsExactly("unknown", "3.7");
     }
 
     private static Metadata version(byte[] value) {
