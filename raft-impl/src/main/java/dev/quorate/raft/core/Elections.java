@@ -49,6 +49,7 @@ final class Elections {
      */
     void campaignIfAllowed(Reason reason) {
         if (!state.isLeader() && state.isPromotable() && !state.log().hasUnappliedConfChange()) {
+            state.trace().event(TraceListener.Kind.START_ELECTION);
             campaign(reason);
         }
     }
@@ -71,10 +72,13 @@ final class Elections {
                 outbox.send(outbox.message(responseTo(request), id).term(term));
                 continue;
             }
-            outbox.send(outbox.message(request, id)
+            Message message = outbox.message(request, id)
                     .term(term)
                     .at(log.lastTerm(), log.lastIndex())
-                    .context(reason == Reason.TRANSFER ? TRANSFER_CONTEXT : Bytes.EMPTY));
+                    .context(reason == Reason.TRANSFER ? TRANSFER_CONTEXT : Bytes.EMPTY)
+                    .build();
+            outbox.send(message);
+            state.trace().message(TraceListener.Kind.REQUEST_VOTE, message);
         }
     }
 
@@ -103,10 +107,12 @@ final class Elections {
                 || (state.vote() == Message.NOBODY && !state.hasLeader())
                 || (!real && request.term() > state.term());
         if (!mayVote || !state.log().isUpToDate(request.logTerm(), request.index())) {
+            state.trace().message(TraceListener.Kind.REJECT_VOTE, request);
             outbox.send(
                     outbox.message(responseTo(request.type()), request.from()).reject(true));
             return;
         }
+        state.trace().message(TraceListener.Kind.GRANT_VOTE, request);
         // Answers with the term of the request: a granted pre-vote in this member's own, lower term would be ignored.
         outbox.send(outbox.message(responseTo(request.type()), request.from()).term(request.term()));
         if (real) {
@@ -117,12 +123,14 @@ final class Elections {
 
     /** Rejects a pre-vote request of an earlier term, so that the candidate learns the current term. */
     void refuseStalePreVote(Message request) {
+        state.trace().message(TraceListener.Kind.REJECT_VOTE, request);
         outbox.send(
                 outbox.message(MessageType.PRE_VOTE_RESPONSE, request.from()).reject(true));
     }
 
     /** Counts a vote. Starts the election, becomes leader or becomes follower if the vote decides the campaign. */
     void handleVoteResponse(Message response) {
+        state.trace().message(TraceListener.Kind.COUNT_VOTE, response);
         switch (state.tracker().vote(response.from(), !response.reject())) {
             case WON -> {
                 if (state.role() == Role.PRE_CANDIDATE) {

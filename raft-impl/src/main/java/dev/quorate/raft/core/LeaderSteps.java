@@ -56,6 +56,7 @@ final class LeaderSteps implements RoleSteps {
      */
     private void checkQuorum() {
         if (!state.tracker().isQuorumActive()) {
+            state.trace().event(TraceListener.Kind.LOSE_QUORUM);
             roles.becomeFollower(state.term(), Message.NOBODY);
         }
         state.tracker().progress().forEach((id, progress) -> {

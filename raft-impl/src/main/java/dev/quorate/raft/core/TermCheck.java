@@ -45,15 +45,20 @@ final class TermCheck {
         }
         switch (message.type()) {
             case PRE_VOTE -> {} // does not begin a new term
-            case APPEND, HEARTBEAT, SNAPSHOT -> roles.becomeFollower(message.term(), message.from());
+            case APPEND, HEARTBEAT, SNAPSHOT -> enterTerm(message, message.from());
             case PRE_VOTE_RESPONSE -> {
                 if (message.reject()) { // a granted pre-vote has the requested term, which has not begun
-                    roles.becomeFollower(message.term(), Message.NOBODY);
+                    enterTerm(message, Message.NOBODY);
                 }
             }
-            default -> roles.becomeFollower(message.term(), Message.NOBODY);
+            default -> enterTerm(message, Message.NOBODY);
         }
         return true;
+    }
+
+    private void enterTerm(Message message, long leader) {
+        state.trace().message(TraceListener.Kind.SEE_LATER_TERM, message);
+        roles.becomeFollower(message.term(), leader);
     }
 
     private void handleEarlierTerm(Message message) {

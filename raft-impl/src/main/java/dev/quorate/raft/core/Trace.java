@@ -19,13 +19,14 @@ final class Trace {
     }
 
     void message(TraceListener.Kind kind, @Nullable Message message) {
-        if (listener != TraceListener.NONE) {
+        if (listener != TraceListener.NONE && listener.wants(kind)) {
             listener.on(new TraceListener.Event(
                     kind,
                     state.id(),
                     state.role(),
                     state.hardState(),
                     state.leader(),
+                    state.log().lastTerm(),
                     state.log().lastIndex(),
                     state.tracker().configuration().toConfState(),
                     message));

@@ -28,6 +28,20 @@ public interface TraceListener {
         BECOME_CANDIDATE,
         /** Was elected. */
         BECOME_LEADER,
+        /** Is about to campaign. */
+        START_ELECTION,
+        /** Requested a vote or a pre-vote. */
+        REQUEST_VOTE,
+        /** Received the response to a request for a vote or a pre-vote. */
+        COUNT_VOTE,
+        /** Granted a vote or a pre-vote. */
+        GRANT_VOTE,
+        /** Rejected a request for a vote or a pre-vote. */
+        REJECT_VOTE,
+        /** Is about to enter the later term of a message. */
+        SEE_LATER_TERM,
+        /** The leader is about to step down, since no quorum was active. */
+        LOSE_QUORUM,
         /** Ignored a vote request, since the leader is alive. */
         IGNORE_VOTE,
         /** The leader appended entries. */
@@ -54,9 +68,10 @@ public interface TraceListener {
      * @param role current role
      * @param state current term, vote and commit index
      * @param leader current leader, 0 if there is none
+     * @param lastTerm term of the last entry
      * @param lastIndex index of the last entry
      * @param confState current configuration
-     * @param message the message that was sent or received, null for other types
+     * @param message the message that was sent or has caused the event, null if there is none
      */
     // More than seven components: fields of the trace events of etcd's Raft
     record Event(
@@ -65,6 +80,7 @@ public interface TraceListener {
             Role role,
             HardState state,
             long leader,
+            long lastTerm,
             long lastIndex,
             ConfState confState,
             @Nullable Message message) {}
@@ -78,4 +94,9 @@ public interface TraceListener {
      * @param event the event
      */
     void on(Event event);
+
+    /** Returns whether events of a type are created. Called for each message, so it must be fast. */
+    default boolean wants(Kind kind) {
+        return true;
+    }
 }

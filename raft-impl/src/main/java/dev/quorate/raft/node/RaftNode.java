@@ -4,7 +4,6 @@ package dev.quorate.raft.node;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.core.RaftSettings;
-import dev.quorate.raft.core.TraceListener;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Consensus;
@@ -79,6 +78,7 @@ public final class RaftNode implements Consensus {
 
     // Confined to the thread that runs the mailbox.
     private final Driver driver;
+    private final ElectionLog electionLog = new ElectionLog();
     private final ProposalQueue proposals;
     private final PendingReads reads;
     private final InitialElectionTickAdvance electionTickAdvance;
@@ -112,7 +112,7 @@ public final class RaftNode implements Consensus {
         }
         ConfState confState = applied == snapshot.index() ? snapshot.confState() : stateMachine.confState();
         LogTail tail = new LogTail(stored, startState(stored, applied), applied, confState);
-        core = new RaftCore(settings(config), tail, applied, ports.random(), TraceListener.NONE);
+        core = new RaftCore(settings(config), tail, applied, ports.random(), electionLog);
         snapshots = new SnapshotTrigger(
                 stateMachine,
                 config.limits(),
@@ -355,6 +355,7 @@ public final class RaftNode implements Consensus {
             reads.leaderChanged();
             driver.processReady();
         }
+        electionLog.leader(config.memberId(), leaderId, core.leaderId(), core.term());
         term = core.term();
         leaderId = core.leaderId();
         lastIndex = core.lastIndex();
