@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.inbound;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -59,6 +61,11 @@ public interface Health {
      * @return true if it does
      */
     boolean hasLeader();
+
+    /** Returns the time since this member has learned of its current leader; empty if that time is not known. */
+    default Optional<Duration> leaderUptime() {
+        return Optional.empty();
+    }
 
     /**
      * Returns whether this member is a learner. A learner serves only few requests. Cheap.

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,8 @@ class MetricsIT {
     private static final Pattern NOT_PROVIDED =
             Pattern.compile("(etcd_debugging_disk_backend_commit_|etcd_debugging_store_(reads|writes)).*");
 
+    private static final String ABSENT = "absent: ";
+
     /** Exists in etcd only after the first failure. */
     private static final String SENT_FAILURES = "etcd_network_peer_sent_failures_total";
 
@@ -47,13 +50,14 @@ class MetricsIT {
     @TempDir
     Path work;
 
-    /** Returns the lines of the list: name, type, labels and buckets. The last column is left out. */
-    private static Map<String, String> listed() throws IOException {
+    /** Returns the lines of the list: name, type, labels and buckets, for the metrics with a matching note. */
+    private static Map<String, String> listed(Predicate<String> note) throws IOException {
         Map<String, String> lines = new TreeMap<>();
         try (InputStream in = Objects.requireNonNull(MetricsIT.class.getResourceAsStream("metrics.tsv"))) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
+                    .filter(line -> note.test(line.substring(line.lastIndexOf('\t') + 1)))
                     .forEach(line -> lines.put(
                             line.substring(0, line.indexOf('\t')), line.substring(0, line.lastIndexOf('\t'))));
         }
@@ -138,7 +142,11 @@ class MetricsIT {
     @Test
     void providesTheListedMetrics() throws IOException, InterruptedException {
         Map<String, String> provided = provided(TestPrograms.quorate());
-        assertThat(provided.values()).containsAll(listed().values());
+        assertThat(provided.values())
+                .containsAll(listed(note -> !note.startsWith(ABSENT)).values());
+        assertThat(provided.keySet())
+                .doesNotContainAnyElementsOf(
+                        listed(note -> note.startsWith(ABSENT)).keySet());
     }
 
     /** Shows that the list is complete. */
@@ -146,7 +154,7 @@ class MetricsIT {
     void listsTheMetricsOfRealEtcd() throws IOException, InterruptedException {
         Map<String, String> real = provided(TestPrograms.etcdProgramOrSkip("etcd"));
         real.keySet().removeIf(name -> NOT_PROVIDED.matcher(name).matches());
-        Map<String, String> listed = listed();
+        Map<String, String> listed = listed(note -> true);
         real.putIfAbsent(SENT_FAILURES, Objects.requireNonNull(listed.get(SENT_FAILURES)));
         assertThat(real.values()).containsExactlyElementsOf(listed.values());
     }

@@ -10,7 +10,9 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -104,6 +106,11 @@ final class HealthService implements Health {
     @Override
     public boolean hasLeader() {
         return consensus.status().leaderId() != 0;
+    }
+
+    @Override
+    public Optional<Duration> leaderUptime() {
+        return leaders.leaderUptime();
     }
 
     @Override

@@ -6,7 +6,9 @@ import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.lease.Lessor;
 import dev.quorate.raft.spi.ConsensusStatus;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +44,7 @@ final class LeaderTracker {
     private long firstEntryTerm; // term whose first entry was applied last
     private long primaryTerm; // term in which the lessor was promoted; 0 if it is demoted
     private int ticksWithoutLeader;
+    private long leaderKnownNanos;
 
     private volatile long leaderId;
     private volatile long electedNanos;
@@ -64,6 +67,15 @@ final class LeaderTracker {
         this.changes = metrics.counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.");
     }
 
+    /** Returns the time since the current leader became known; empty without a leader. */
+    Optional<Duration> leaderUptime() {
+        synchronized (lock) {
+            return leaderId == 0
+                    ? Optional.empty()
+                    : Optional.of(Duration.ofNanos(clock.monotonicNanos() - leaderKnownNanos));
+        }
+    }
+
     /** Called when the leader or the term changes; never concurrently. */
     void update(ConsensusStatus status) {
         refresh(() -> status);
@@ -77,6 +89,7 @@ final class LeaderTracker {
             newLeader = status.leaderId() != 0 && status.leaderId() != leaderId;
             if (newLeader) {
                 changes.add(1);
+                leaderKnownNanos = clock.monotonicNanos();
             }
             leaderId = status.leaderId();
             if (status.isLeader()) {

@@ -76,7 +76,6 @@ final class MemberMetrics {
                 "etcd_server_is_learner",
                 "Whether or not this member is a learner. 1 if is, 0 otherwise.",
                 () -> state.membership().isLearner(settings.memberId()) ? 1 : 0);
-        registerUnused(metrics);
         metrics.gauge(
                 "etcd_server_snapshot_apply_in_progress_total",
                 "1 if the server is applying the incoming snapshot. 0 if none.",
@@ -90,13 +89,6 @@ final class MemberMetrics {
                 "etcd_server_proposals_pending",
                 "The current number of pending proposals to commit.",
                 () -> replication.proposals().size());
-    }
-
-    /** Registers a counter that dashboards expect and that this member never increments. */
-    private static void registerUnused(Metrics metrics) {
-        metrics.counter(
-                "etcd_server_heartbeat_send_failures_total",
-                "The total number of leader heartbeat send failures (likely overloaded from slow disk).");
     }
 
     private void storage(Metrics metrics) {

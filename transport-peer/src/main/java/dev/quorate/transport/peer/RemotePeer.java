@@ -267,6 +267,11 @@ public abstract class RemotePeer {
         observer.received(id, bytes);
     }
 
+    /** Called when data from the peer cannot be decoded. */
+    public final void receiveFailed() {
+        observer.receiveFailed(id);
+    }
+
     /**
      * Passes messages from a stream of the peer to the receiver.
      *

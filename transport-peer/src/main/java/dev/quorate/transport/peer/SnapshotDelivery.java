@@ -60,6 +60,7 @@ public final class SnapshotDelivery {
                     .addKeyValue("incoming-snapshot-size-bytes", transfer.receivedBytes())
                     .log("received and saved database snapshot");
         } catch (IOException e) {
+            observer.receiveFailed(message.from());
             log(LOG.atWarn(), message)
                     .addKeyValue("error", e.getMessage())
                     .log("failed to save incoming database snapshot");

@@ -13,29 +13,12 @@ import java.util.Map;
 
 /**
  * Memory, threads and garbage collections of the JVM under the names of the Go runtime ({@code go_*}), which dashboards
- * and alert rules for etcd use. A quantity that the JVM does not have or does not report is NaN. Thread-safe.
+ * and alert rules for etcd use. A quantity that the JVM does not have or does not report is left out. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code tests/e2e/metrics_test.go}.
  */
 final class GoRuntimeText {
     private static final double MILLIS_PER_SECOND = 1000;
-    private static final String NOT_REPORTED = "Always NaN: the JVM reports no such quantity.";
-
-    private static final List<String> COUNTERS_NOT_REPORTED =
-            List.of("go_memstats_frees_total", "go_memstats_mallocs_total");
-    private static final List<String> GAUGES_NOT_REPORTED = List.of(
-            "go_gc_gogc_percent",
-            "go_memstats_buck_hash_sys_bytes",
-            "go_memstats_gc_sys_bytes",
-            "go_memstats_heap_objects",
-            "go_memstats_heap_released_bytes",
-            "go_memstats_mcache_inuse_bytes",
-            "go_memstats_mcache_sys_bytes",
-            "go_memstats_mspan_inuse_bytes",
-            "go_memstats_mspan_sys_bytes",
-            "go_memstats_next_gc_bytes",
-            "go_memstats_stack_inuse_bytes",
-            "go_memstats_stack_sys_bytes");
 
     private Map<Long, Long> allocatedByThread = Map.of(); // bytes by thread id, at the last scrape
     private long allocatedBytes;
@@ -53,13 +36,12 @@ final class GoRuntimeText {
                 Runtime.getRuntime().availableProcessors());
         writeMemory(text);
         writeCollections(text);
-        counter(
-                text,
-                "go_memstats_alloc_bytes_total",
-                "Bytes allocated on the heap, including freed ones.",
-                allocated());
-        COUNTERS_NOT_REPORTED.forEach(name -> counter(text, name, NOT_REPORTED, Double.NaN));
-        GAUGES_NOT_REPORTED.forEach(name -> gauge(text, name, NOT_REPORTED, Double.NaN));
+        if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean counting
+                && counting.isThreadAllocatedMemorySupported()) {
+            String name = "go_memstats_alloc_bytes_total";
+            text.head(name, "Bytes allocated on the heap, including freed ones.", "counter");
+            text.sample(name, "", allocated(counting));
+        }
     }
 
     private static void writeMemory(TextFormat text) {
@@ -115,11 +97,7 @@ final class GoRuntimeText {
     /**
      * Java 17 counts only for live threads, so a thread's allocations between the last scrape and its end are missing.
      */
-    private double allocated() {
-        if (!(ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads)
-                || !threads.isThreadAllocatedMemorySupported()) {
-            return Double.NaN;
-        }
+    private double allocated(ThreadMXBean threads) {
         long[] ids = threads.getAllThreadIds();
         long[] bytes = threads.getThreadAllocatedBytes(ids);
         Map<Long, Long> current = new HashMap<>();
@@ -133,11 +111,6 @@ final class GoRuntimeText {
 
     private static void gauge(TextFormat text, String name, String help, double value) {
         text.head(name, help, "gauge");
-        text.sample(name, "", value);
-    }
-
-    private static void counter(TextFormat text, String name, String help, double value) {
-        text.head(name, help, "counter");
         text.sample(name, "", value);
     }
 }

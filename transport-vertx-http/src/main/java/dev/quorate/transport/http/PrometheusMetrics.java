@@ -84,7 +84,6 @@ public final class PrometheusMetrics implements Metrics {
             register();
             TextFormat text = new TextFormat();
             families.values().forEach(family -> family.write(text));
-            OptionalParts.writeUnused(text, families.keySet());
             runtime.write(text);
             String all = text + process.text() + LinuxProcessText.text();
             scrapes("200").add(1);

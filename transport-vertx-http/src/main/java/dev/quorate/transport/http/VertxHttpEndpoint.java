@@ -74,7 +74,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                         ? new ProxyRoutes(proxy, shown, shown::text)
                         : new StatusRoutes(services, shown, shown::text));
         if (http.v2()) {
-            sets.add(new V2Routes(services, shown, shown::text, InstantSource.system()::millis));
+            sets.add(new V2Routes(services, shown, InstantSource.system()::millis));
         } else if (!(services instanceof ProxyServices)) { // a proxy has no such flag
             sets.add(V2Routes.disabled());
         }

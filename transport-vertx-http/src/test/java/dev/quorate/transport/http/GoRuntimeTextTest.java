@@ -55,8 +55,8 @@ class GoRuntimeTextTest {
     }
 
     @Test
-    void replacesTheZeroOfAnUnusedPartWhenItStarts() {
-        assertThat(value("etcd_debugging_store_watchers")).isZero();
+    void showsOnlyMeasuredValues() {
+        assertThat(scrape()).doesNotContainKey("etcd_debugging_store_watchers").doesNotContainValue(Double.NaN);
 
         metrics.gauge("etcd_debugging_store_watchers", "Watchers.", () -> 3);
 

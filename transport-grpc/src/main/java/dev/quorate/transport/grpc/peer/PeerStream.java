@@ -84,6 +84,7 @@ final class PeerStream implements FrameReader.KeepAliveListener {
         try {
             peer.receive(reader.read(frame.bytes()));
         } catch (MalformedProtoException e) {
+            peer.receiveFailed();
             fail(Status.INVALID_ARGUMENT.withDescription("malformed frame: " + e.getMessage()));
         }
     }

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the peer port with hand-written requests. */
 class PeerServiceTest {
+    private final AtomicInteger receiveFailures = new AtomicInteger();
     private static final long LOCAL = 0xa1;
     private static final long REMOTE = 0xb2;
     private static final long REMOVED = 0xdead;
@@ -52,7 +54,12 @@ class PeerServiceTest {
                             null,
                             TimeUnit.SECONDS.toNanos(1),
                             1_572_864),
-                    PeerObserver.NONE);
+                    new PeerObserver() {
+                        @Override
+                        public void receiveFailed(long memberId) {
+                            receiveFailures.incrementAndGet();
+                        }
+                    });
     private @Nullable ManagedChannel channel;
 
     /** Queues messages and snapshots. */
@@ -238,6 +245,7 @@ class PeerServiceTest {
         call.call.sendMessage(new EncodedMessage(List.of(Bytes.utf8("nonsense"))));
 
         assertThat(call.result().getDescription()).contains("malformed frame");
+        assertThat(receiveFailures).hasValue(1);
         assertThat(receiver.messages).isEmpty();
     }
 

@@ -210,6 +210,7 @@ final class StreamReader {
             decoder.feed(chunk.getBytes());
             peer.receive(decoder.take());
         } catch (MalformedProtoException e) {
+            peer.receiveFailed();
             peer.receive(decoder.take());
             streamLost(String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {

@@ -79,12 +79,14 @@ final class DebugVars {
 
     private static String raft(StatusResponse status) {
         long id = status.header().memberId();
-        String state = status.leader() == id ? "StateLeader" : "StateFollower";
+        // Without a leader, the status does not show whether the member is a follower or a candidate.
+        String role = status.leader() == id ? "StateLeader" : "StateFollower";
+        String state = status.leader() == 0 ? "" : ",\"raftState\":\"" + role + "\"";
         return "{\"id\":\"" + Long.toHexString(id)
                 + "\",\"term\":" + Long.toUnsignedString(status.raftTerm())
                 + ",\"commit\":" + Long.toUnsignedString(status.raftIndex())
                 + ",\"lead\":\"" + Long.toHexString(status.leader())
-                + "\",\"raftState\":\"" + state
-                + "\",\"applied\":" + Long.toUnsignedString(status.raftAppliedIndex()) + "}";
+                + "\"" + state
+                + ",\"applied\":" + Long.toUnsignedString(status.raftAppliedIndex()) + "}";
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Member;
@@ -15,52 +16,44 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Pages {@code /v2/stats/self} and {@code /v2/stats/leader}. Thread-safe. */
+/**
+ * Pages {@code /v2/stats/self} and {@code /v2/stats/leader}, without the message counts and latencies of etcd, which
+ * this member does not measure. Thread-safe.
+ */
 final class StatsPages {
     private static final int FORBIDDEN = 403;
     private static final String JSON = "application/json";
 
     private final Cluster cluster;
     private final Maintenance maintenance;
-    private final Supplier<String> metricsText;
+    private final Health health;
     private final LongSupplier wallMillis;
     private final Instant started =
             Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
-    // Guarded by this object.
-    private long leader;
-    private Instant leaderSince = started;
-
-    StatsPages(Services services, Supplier<String> metricsText, LongSupplier wallMillis) {
+    StatsPages(Services services, LongSupplier wallMillis) {
         Services all = services.as(Caller.TRUSTED);
         this.cluster = all.cluster();
         this.maintenance = all.maintenance();
-        this.metricsText = metricsText;
+        this.health = all.health();
         this.wallMillis = wallMillis;
     }
 
     CompletableFuture<Page> self(HttpRequest request) {
         return maintenance.status().thenCombine(cluster.memberList(false), (status, list) -> {
             boolean leads = status.leader() == status.header().memberId();
-            long messages = PeerTraffic.parse(metricsText.get()).values().stream()
-                    .mapToLong(PeerTraffic::successes)
-                    .sum();
-            Instant since = leaderSince(status);
             return Page.ok(
                     JSON,
                     "{\"name\":" + Json.quote(nameOf(list.members(), status)) + ",\"id\":\""
                             + Long.toHexString(status.header().memberId()) + "\",\"state\":\""
                             + (leads ? "StateLeader" : "StateFollower") + "\",\"startTime\":\"" + started
                             + "\",\"leaderInfo\":{\"leader\":\"" + Long.toHexString(status.leader())
-                            + "\",\"uptime\":\"" + uptime(since) + "\",\"startTime\":\"" + since
-                            + "\"},\"recvAppendRequestCnt\":" + (leads ? 0 : messages)
-                            + ",\"sendAppendRequestCnt\":" + (leads ? messages : 0) + "}");
+                            + "\""
+                            + health.leaderUptime().map(this::leaderTimes).orElse("") + "}}");
         });
     }
 
@@ -72,35 +65,27 @@ final class StatsPages {
                 .orElse("");
     }
 
-    /**
-     * Returns the time since which the leader is known: the start of the member, or the first request after a change.
-     */
-    private synchronized Instant leaderSince(StatusResponse status) {
-        if (leader != 0 && leader != status.leader()) {
-            leaderSince = Instant.ofEpochMilli(wallMillis.getAsLong());
-        }
-        leader = status.leader();
-        return leaderSince;
+    private String leaderTimes(Duration uptime) {
+        Instant since = Instant.ofEpochMilli(wallMillis.getAsLong() - uptime.toMillis());
+        return ",\"uptime\":\"" + format(uptime) + "\",\"startTime\":\"" + since + "\"";
     }
 
     /** Formats a duration as Go does. */
-    private String uptime(Instant since) {
-        Duration uptime = Duration.between(since, Instant.ofEpochMilli(wallMillis.getAsLong()));
+    private static String format(Duration uptime) {
         String hours = uptime.toHours() > 0 ? uptime.toHours() + "h" : "";
         String minutes = uptime.toMinutes() > 0 ? uptime.toMinutesPart() + "m" : "";
         return hours + minutes + uptime.toSecondsPart() + String.format(Locale.ROOT, ".%03ds", uptime.toMillisPart());
     }
 
     CompletableFuture<Page> leader(HttpRequest request) {
-        return maintenance.status().thenApply(status -> {
+        return maintenance.status().thenCombine(cluster.memberList(false), (status, list) -> {
             long self = status.header().memberId();
             if (status.leader() != self) {
                 return ErrorPages.message(FORBIDDEN, "not current leader");
             }
-            SortedMap<String, PeerTraffic> followers = PeerTraffic.parse(metricsText.get());
-            String json = followers.entrySet().stream()
-                    .map(follower -> "\"" + follower.getKey() + "\":"
-                            + follower.getValue().json())
+            String json = list.members().stream()
+                    .filter(member -> member.id() != self)
+                    .map(member -> "\"" + Long.toHexString(member.id()) + "\":{}")
                     .collect(Collectors.joining(",", "{", "}"));
             return Page.ok(JSON, "{\"leader\":\"" + Long.toHexString(self) + "\",\"followers\":" + json + "}");
         });

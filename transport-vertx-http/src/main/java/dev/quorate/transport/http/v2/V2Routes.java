@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** Routes of the v2 API and of the discovery service. Thread-safe. */
@@ -24,7 +23,6 @@ public final class V2Routes implements RouteSet {
 
     private final Services services;
     private final Metrics metrics;
-    private final Supplier<String> metricsText;
     private final LongSupplier wallMillis;
 
     /**
@@ -32,13 +30,11 @@ public final class V2Routes implements RouteSet {
      *
      * @param services services of the member
      * @param metrics registry for the metrics of the v2 API
-     * @param metricsText returns all metrics in Prometheus' text format
      * @param wallMillis returns the time in milliseconds since 1970-01-01 UTC
      */
-    public V2Routes(Services services, Metrics metrics, Supplier<String> metricsText, LongSupplier wallMillis) {
+    public V2Routes(Services services, Metrics metrics, LongSupplier wallMillis) {
         this.services = services;
         this.metrics = metrics;
-        this.metricsText = metricsText;
         this.wallMillis = wallMillis;
     }
 
@@ -56,7 +52,7 @@ public final class V2Routes implements RouteSet {
         Services all = services.as(Caller.TRUSTED);
         Maintenance maintenance = all.maintenance();
         StoreStats store = new StoreStats(metrics);
-        StatsPages stats = new StatsPages(services, metricsText, wallMillis);
+        StatsPages stats = new StatsPages(services, wallMillis);
         Users users = new Users(services, new KeySpaceState(wallMillis));
         Handler keys = new KeysHandler(users, maintenance, store, wallMillis);
         MembersHandler members = new MembersHandler(users, maintenance);
