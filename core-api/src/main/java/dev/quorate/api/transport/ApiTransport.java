@@ -23,6 +23,14 @@ public interface ApiTransport {
     String name();
 
     /**
+     * Returns whether the transport listens on sockets at the addresses of its listen URLs. The member then reserves
+     * them before it writes to its data directory, and releases them just before the transport listens.
+     */
+    default boolean listensOnSockets() {
+        return false;
+    }
+
+    /**
      * Initializes the transport without opening its ports. This is slow, so a member calls it while it joins its
      * cluster.
      *

@@ -35,6 +35,14 @@ public interface PeerTransportProvider {
     String name();
 
     /**
+     * Returns whether the transport listens on sockets at the addresses of its listen URLs. The member then reserves
+     * them before it writes to its data directory, and releases them just before the transport listens.
+     */
+    default boolean listensOnSockets() {
+        return false;
+    }
+
+    /**
      * Creates a transport. It neither listens nor connects before {@link PeerTransport#start}.
      *
      * @param settings configuration

@@ -28,6 +28,8 @@ final class HealthService implements Health {
     private final long memberId;
     private final Defragmentations defragmentations;
     private final Supplier<List<String>> stalledWorkers;
+    private volatile Supplier<CompletableFuture<Boolean>> clientPortsOpen =
+            () -> CompletableFuture.completedFuture(true);
 
     HealthService(
             KvService kv,
@@ -44,6 +46,11 @@ final class HealthService implements Health {
         this.memberId = memberId;
         this.defragmentations = defragmentations;
         this.stalledWorkers = stalledWorkers;
+    }
+
+    /** Sets the condition that the linearizable checks require besides their read. */
+    void require(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
+        this.clientPortsOpen = clientPortsOpen;
     }
 
     @Override
@@ -66,12 +73,21 @@ final class HealthService implements Health {
         return probe(serializable).handle((done, failure) -> new Check(name, failure == null ? "" : textOf(failure)));
     }
 
+    /** A serializable probe shows that the member is alive, a linearizable one that it serves clients. */
     private CompletableFuture<?> probe(boolean serializable) {
-        return kv.read(RangeRequest.builder(KeyRange.single(Bytes.EMPTY))
+        CompletableFuture<?> read = kv.read(RangeRequest.builder(KeyRange.single(Bytes.EMPTY))
                 .keysOnly(true)
                 .limit(1)
                 .serializable(serializable)
                 .build());
+        if (serializable) {
+            return read;
+        }
+        return read.thenCompose(done -> clientPortsOpen.get()).thenAccept(open -> {
+            if (!open) {
+                throw new IllegalStateException("the client ports are not open yet");
+            }
+        });
     }
 
     @Override

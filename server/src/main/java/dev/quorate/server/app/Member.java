@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -478,6 +479,15 @@ public final class Member {
         ServiceSet set = set();
         AuditLog audit = environment.audit();
         return audit == null ? set : AuditedServices.of(set, audit, set.accessControl::userOf);
+    }
+
+    /**
+     * Lets the checks of readiness fail until the client ports are open. Called after {@link #join}.
+     *
+     * @param clientPortsOpen returns whether the client ports accept connections
+     */
+    public void requireForReadiness(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
+        set().health.require(clientPortsOpen);
     }
 
     private ServiceSet set() {

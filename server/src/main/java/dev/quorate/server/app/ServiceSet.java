@@ -37,7 +37,7 @@ final class ServiceSet implements Services {
     private final LeaseService leases;
     private final Recipes recipes;
     private final ClusterService cluster;
-    private final HealthService health;
+    final HealthService health;
     private final AuthService auth;
     private final PasswordChecks passwords;
     final AccessControl accessControl;

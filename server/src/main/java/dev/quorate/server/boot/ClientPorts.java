@@ -7,21 +7,51 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
+import dev.quorate.server.config.ClientConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Client listeners of a member, one per transport on the class path. Thread-safe. */
 final class ClientPorts implements AutoCloseable {
     private final List<ApiTransport.Running> transports = new ArrayList<>();
     private final Duration watchProgressInterval;
+    private final ReservedPorts reserved;
+    private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
+    private List<ApiTransport> found = List.of();
+    private volatile boolean opening;
     private boolean closing;
 
-    ClientPorts(Duration watchProgressInterval) {
+    ClientPorts(Duration watchProgressInterval, ReservedPorts reserved) {
         this.watchProgressInterval = watchProgressInterval;
+        this.reserved = reserved;
+    }
+
+    /**
+     * Finds the transports and reserves their ports until {@link #listen}.
+     *
+     * @throws BootException if there is no transport, or an address cannot be used
+     */
+    synchronized void reserve(ClientConfig config) {
+        if (config.listenUrls().isEmpty()) {
+            return;
+        }
+        found = Stream.concat(
+                        ServiceLoader.load(ApiTransport.class).stream().map(ServiceLoader.Provider::get),
+                        FaceTransport.load(watchProgressInterval))
+                .toList();
+        if (found.isEmpty()) {
+            throw new BootException("no transport is on the class path to listen on " + config.listenUrls()
+                    + ": add quorate-transport-grpc");
+        }
+        if (found.stream().anyMatch(ApiTransport::listensOnSockets)) {
+            reserved.reserve(config.listenUrls());
+            reserved.reserve(config.httpSettings().urls());
+        }
     }
 
     /**
@@ -40,14 +70,6 @@ final class ClientPorts implements AutoCloseable {
             return;
         }
         checkOpen();
-        List<ApiTransport> found = Stream.concat(
-                        ServiceLoader.load(ApiTransport.class).stream().map(ServiceLoader.Provider::get),
-                        FaceTransport.load(watchProgressInterval))
-                .toList();
-        if (found.isEmpty()) {
-            throw new BootException("no transport is on the class path to listen on " + settings.clientUrls()
-                    + ": add quorate-transport-grpc");
-        }
         for (ApiTransport transport : found) {
             try {
                 transports.add(transport.prepare(services, settings, metrics, faults, stalls));
@@ -64,13 +86,26 @@ final class ClientPorts implements AutoCloseable {
      */
     synchronized void listen() {
         checkOpen();
-        for (ApiTransport.Running transport : transports) {
-            try {
+        opening = true;
+        reserved.close();
+        try {
+            for (ApiTransport.Running transport : transports) {
                 transport.listen();
-            } catch (IOException e) {
-                throw failed(e);
             }
+            opened.complete(true);
+        } catch (IOException e) {
+            throw failed(e);
+        } finally {
+            opened.complete(false); // no effect after a success
         }
+    }
+
+    /**
+     * Returns whether the ports accept connections. While they are being opened, the answer waits for the outcome,
+     * since a client may already be connected to the first one.
+     */
+    CompletableFuture<Boolean> areOpen() {
+        return opening ? opened : CompletableFuture.completedFuture(false);
     }
 
     /** Throws a {@link BootException} if the member is closed. */

@@ -25,6 +25,7 @@ import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.server.app.Credentials;
 import dev.quorate.server.app.Environment;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * member.
  *
  * <pre>
- * launch ──► peer port open, Raft runs ──► leader elected, name published ──► client ports open: ready
+ * launch ──► ports reserved ──► peer port open, Raft runs ──► leader elected, name published ──► client ports open: ready
  * </pre>
  *
  * <p>A member of a cluster becomes ready when a majority runs. It waits for that without a time limit.
@@ -76,6 +77,8 @@ public final class RunningMember implements AutoCloseable {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final ClientPorts clients;
+    private final ReservedPorts peerPorts;
+    private final ReservedPorts metricsPorts;
     private final Object closing = new Object();
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
@@ -84,7 +87,14 @@ public final class RunningMember implements AutoCloseable {
         this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
-        clients = new ClientPorts(config.service().watchProgressInterval());
+        clients = new ClientPorts(config.service().watchProgressInterval(), newReservation());
+        peerPorts = newReservation();
+        metricsPorts = newReservation();
+    }
+
+    private ReservedPorts newReservation() {
+        return parts.own(new ReservedPorts(
+                config.peers().sockets().reusePort(), config.storage().dataDir()));
     }
 
     /**
@@ -188,19 +198,31 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
+    /** Reserves all ports, and returns the provider of the peer transport. */
+    private Optional<PeerTransportProvider> reservePorts() {
+        Optional<PeerTransportProvider> provider = config.peers().listenUrls().isEmpty()
+                ? Optional.empty()
+                : PeerTransports.named(config.peers().transport());
+        if (provider.isPresent() && provider.get().listensOnSockets()) {
+            peerPorts.reserve(config.peers().listenUrls());
+        }
+        clients.reserve(config.clients());
+        metricsPorts.reserve(config.clients().metricsUrls());
+        steps.completed("reserve ports");
+        return provider;
+    }
+
+    /** Ports, certificates and keys come first, so that a wrong setting leaves no data and reaches no peer. */
     private void boot() {
+        Optional<PeerTransportProvider> provider = reservePorts();
         TlsSetup certificates = new TlsSetup(config, clock);
         Tls clientTls = certificates.forClients();
         Tls metricsTls = certificates.forMetrics();
         PeerTls peerTls = certificates.forPeers();
+        Threads threads = parts.own(new Threads(faults));
+        Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords());
         steps.completed("load certificates");
-        Optional<PeerTransportProvider> provider = config.peers().listenUrls().isEmpty()
-                ? Optional.empty()
-                : PeerTransports.named(config.peers().transport());
-        LogLimits limits = LogLimits.of(
-                config.consensus().snapshotCount(),
-                config.consensus().snapshotCatchUpEntries(),
-                Runtime.getRuntime().maxMemory());
+        LogLimits limits = logLimits();
         RemoteMembers remote = new RemoteMembers(
                 provider.orElse(null),
                 peerTls,
@@ -208,7 +230,7 @@ public final class RunningMember implements AutoCloseable {
                 TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis()));
         StoredMember stored = StoredMember.open(config, v2, remote, limits.catchUpBytesMax(), parts, clock, metrics);
         steps.completed("open storage and read log");
-        Threads threads = parts.own(new Threads(faults)); // closed before the storage that its tasks read
+        parts.own(threads); // again, to be closed before the storage that its tasks read
         SnapshotFormat format =
                 ServiceLoader.load(SnapshotFormat.class).findFirst().orElse(null);
         MemberAssembly.Ports ports = new MemberAssembly.Ports(
@@ -218,7 +240,7 @@ public final class RunningMember implements AutoCloseable {
                         threads.timer(),
                         threads.pools(),
                         format,
-                        CredentialSetup.load(config.service().auth(), threads.passwords()),
+                        credentials,
                         openAuditLog(threads),
                         faults),
                 stored.engine(),
@@ -248,6 +270,7 @@ public final class RunningMember implements AutoCloseable {
         }
         RaftNode node = startRaft(stored, start, assembly, limits, threads);
         restored.join(node);
+        restored.requireForReadiness(clients::areOpen);
         restored.stallDetector().watch("raft_ticks", threads.ticks());
         parts.own(restored::stop);
         if (backups != null) {
@@ -257,6 +280,13 @@ public final class RunningMember implements AutoCloseable {
         steps.completed("start Raft");
         openMetricsPorts(restored, metricsTls);
         threads.start("quorate-boot", () -> serve(restored, stored.identity(), clientTls));
+    }
+
+    private LogLimits logLimits() {
+        return LogLimits.of(
+                config.consensus().snapshotCount(),
+                config.consensus().snapshotCatchUpEntries(),
+                Runtime.getRuntime().maxMemory());
     }
 
     private @Nullable AuditLog openAuditLog(Threads threads) {
@@ -287,6 +317,7 @@ public final class RunningMember implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> new BootException(
                         "no endpoint for metrics is on the class path: add quorate-transport-vertx-http"));
+        metricsPorts.close();
         try {
             parts.own(endpoint.start(urls, tls, restored.services(), metrics));
         } catch (IOException e) {
@@ -371,6 +402,7 @@ public final class RunningMember implements AutoCloseable {
                 log.append(start.bootstrap(), start.log().state());
             }
             V2Filter state = new V2Filter(restored.stateMachine(), v2.mayBeDiscarded(), faults);
+            peerPorts.close();
             return parts.own(assembly.startRaft(start.log(), log, limits, state));
         } catch (IOException e) {
             throw new BootException(e.getMessage() == null ? e.toString() : e.getMessage(), e);

@@ -27,12 +27,34 @@ final class SocketFiles {
         }
     }
 
+    /**
+     * Checks that a socket can be created, without changing a file.
+     *
+     * @param dataDir the data directory, which the member creates with its parents before the socket
+     */
+    static void checkCreatable(Path file, Path dataDir) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !isSocket(file)) {
+            throw new IOException("the file exists and is not a socket");
+        }
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        if (Files.isDirectory(directory)) {
+            if (!Files.isWritable(directory)) {
+                throw new IOException("the directory " + directory + " is not writable");
+            }
+        } else if (!dataDir.toAbsolutePath().normalize().startsWith(directory.normalize())) {
+            throw new IOException("the directory " + directory + " does not exist");
+        }
+    }
+
+    private static boolean isSocket(Path file) throws IOException {
+        return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                && Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .isOther();
+    }
+
     private static void removeStale(Path file) {
         try {
-            boolean socket = Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-                    && Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                            .isOther();
-            if (socket) {
+            if (isSocket(file)) {
                 Files.delete(file);
             }
         } catch (IOException e) {

@@ -20,6 +20,11 @@ public final class GrpcApiTransport implements ApiTransport {
     public GrpcApiTransport() {}
 
     @Override
+    public boolean listensOnSockets() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "grpc";
     }

@@ -28,6 +28,11 @@ public final class GrpcPeerTransportProvider implements PeerTransportProvider {
     public GrpcPeerTransportProvider() {}
 
     @Override
+    public boolean listensOnSockets() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "grpc";
     }

@@ -28,6 +28,11 @@ public final class HttpPeerTransportProvider implements PeerTransportProvider {
     public HttpPeerTransportProvider() {}
 
     @Override
+    public boolean listensOnSockets() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "http";
     }
