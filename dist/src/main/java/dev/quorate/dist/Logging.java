@@ -49,6 +49,8 @@ final class Logging {
             root.addAppender(appender(context, output.trim(), format.equals("console"), rotation));
         }
         context.getLogger("io.netty").setLevel(Level.WARN);
+        // Warns on a machine without a network card, although a random address serves as well for the ids of channels.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         // Logs a stack trace for each response to a disconnected client.
         context.getLogger("io.grpc.netty.NettyServerHandler").setLevel(Level.ERROR);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.text;
 
+import java.io.EOFException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
@@ -28,6 +30,11 @@ public final class FailureText {
             current = cause;
         }
         return wordsFor(current.getClass());
+    }
+
+    /** Returns whether a failure only reports that the connection was closed, which is no reason for a warning. */
+    public static boolean isClosedConnection(Throwable failure) {
+        return failure instanceof ClosedChannelException || failure instanceof EOFException;
     }
 
     /** Returns "closed channel" for {@code ClosedChannelException}, and "EOF" for {@code EOFException}. */

@@ -3,13 +3,12 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.security.CommonName;
+import dev.quorate.api.text.AddressText;
 import io.grpc.Attributes;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class ConnectionCaller {
         Caller caller = Caller.client(
                 "",
                 certificateName(context.pipeline().get(SslHandler.class)),
-                textOf(context.channel().remoteAddress()));
+                AddressText.of(context.channel().remoteAddress()));
         return InternalProtocolNegotiationEvent.withAttributes(
                 start,
                 InternalProtocolNegotiationEvent.getAttributes(start).toBuilder()
@@ -61,13 +60,5 @@ final class ConnectionCaller {
         } catch (SSLPeerUnverifiedException e) {
             return ""; // the client has sent no certificate
         }
-    }
-
-    private static String textOf(@Nullable SocketAddress address) {
-        if (!(address instanceof InetSocketAddress internet) || internet.isUnresolved()) {
-            return address == null ? "" : address.toString();
-        }
-        String host = internet.getAddress().getHostAddress();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + internet.getPort();
     }
 }

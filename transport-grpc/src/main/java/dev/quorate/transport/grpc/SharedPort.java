@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc;
 
+import dev.quorate.api.text.AddressText;
+import dev.quorate.api.text.FailureText;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyServerBuilder;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -25,9 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Detects the protocol of a connection by its first bytes, so that gRPC and HTTP can share a port. Without the HTTP/2
@@ -164,16 +168,16 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             if (event.getClass().getName().startsWith("io.grpc.")) {
                 events.add(event);
             } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-                reject(context, String.valueOf(handshake.cause().getMessage()));
+                reject(context, handshake.cause());
             } else {
                 super.userEventTriggered(context, event);
             }
         }
 
-        private void reject(ChannelHandlerContext context, String error) {
-            LOG.atWarn()
-                    .addKeyValue("remote-addr", context.channel().remoteAddress())
-                    .addKeyValue("error", error)
+        private void reject(ChannelHandlerContext context, Throwable cause) {
+            LOG.atLevel(FailureText.isClosedConnection(cause) ? Level.DEBUG : Level.WARN)
+                    .addKeyValue("remote-addr", AddressText.of(context.channel().remoteAddress()))
+                    .addKeyValue("error", FailureText.of(cause))
                     .log("rejected connection on client endpoint");
             context.close();
         }
@@ -192,7 +196,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             }
             if (pending != null && !pending.plaintextAllowed()) {
                 in.skipBytes(in.readableBytes());
-                reject(context, "tls: first record does not look like a TLS handshake");
+                reject(context, new SSLException("tls: first record does not look like a TLS handshake"));
                 return;
             }
             int seen = Math.min(in.readableBytes(), PREFACE.length);

@@ -6,6 +6,7 @@ import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.Tls;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.transport.http.route.Router;
@@ -29,6 +30,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Ports for metrics and health checks, with an event loop of their own, so that load of clients does not delay them.
@@ -103,7 +105,8 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 settings.vertx()
                         .createHttpServer(options)
                         .connectionHandler(connection -> limit(connection, connections))
-                        .exceptionHandler(failure -> LOG.atWarn()
+                        .exceptionHandler(failure -> LOG.atLevel(
+                                        FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
                                 .addKeyValue("error", TlsOptions.reasonOf(failure))
                                 .log("rejected connection on metrics endpoint"))
                         .requestHandler(request -> HttpExchange.serve(settings, request))

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.api.text.AddressText;
+import dev.quorate.api.text.FailureText;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
@@ -14,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * TLS of the peer port. Unlike gRPC's own negotiator, it passes the client address to the
@@ -48,9 +51,9 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
                             tls.newHandler(context.alloc(), remote.getHostString(), remote.getPort(), handshakes);
                     sslHandler.handshakeFuture().addListener(done -> {
                         if (!done.isSuccess()) {
-                            LOG.atWarn()
-                                    .addKeyValue("remote-addr", remote)
-                                    .addKeyValue("error", String.valueOf(done.cause()))
+                            LOG.atLevel(FailureText.isClosedConnection(done.cause()) ? Level.DEBUG : Level.WARN)
+                                    .addKeyValue("remote-addr", AddressText.of(remote))
+                                    .addKeyValue("error", FailureText.of(done.cause()))
                                     .log("rejected connection on peer endpoint");
                         }
                     });

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Client and server of etcd's peer protocol.
@@ -111,9 +113,10 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
         Future<HttpServer> bound = Future.future(promise -> network.execute(() -> network.vertx()
                 .createHttpServer(options)
                 .connectionHandler(PeerNetwork::ignoreFailure)
-                .exceptionHandler(failure -> LOG.atWarn()
-                        .addKeyValue("error", TlsOptions.reasonOf(failure))
-                        .log("rejected connection on peer endpoint"))
+                .exceptionHandler(
+                        failure -> LOG.atLevel(FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
+                                .addKeyValue("error", TlsOptions.reasonOf(failure))
+                                .log("rejected connection on peer endpoint"))
                 .requestHandler(server::serve)
                 .listen(address)
                 .onComplete(promise)));

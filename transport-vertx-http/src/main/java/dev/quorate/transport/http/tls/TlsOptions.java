@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.tls;
 
+import dev.quorate.api.text.FailureText;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.vertx.core.http.HttpServerOptions;
@@ -55,10 +56,10 @@ public final class TlsOptions extends JdkSSLEngineOptions {
      * @return the reason
      */
     public static String reasonOf(Throwable failure) {
-        String text = String.valueOf(failure.getMessage());
+        String text = FailureText.of(failure);
         int alert = text.indexOf(RECEIVED_ALERT);
         if (alert < 0) {
-            return String.valueOf(failure);
+            return text;
         }
         String name = text.substring(alert + RECEIVED_ALERT.length());
         boolean certificate =
