@@ -190,6 +190,15 @@ class TlsTableIT {
                             SERVED,
                             client("c5", CertificateSpec.named("member").names("b.example"))),
                     new Line("common name only", REFUSED, SERVED, client("c6", CertificateSpec.named("member"))),
+                    new Line(
+                            "common name beside another attribute",
+                            REFUSED,
+                            SERVED,
+                            client("c8", CertificateSpec.named("").subject("C=US+CN=member"))),
+                    both(
+                            "allowed name in another attribute",
+                            REFUSED,
+                            client("c9", CertificateSpec.named("").subject("O=member+CN=stranger"))),
                     both("neither", REFUSED, client("c7", CertificateSpec.named("a.example")))));
         }
     }
