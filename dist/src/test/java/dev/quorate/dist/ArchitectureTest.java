@@ -216,6 +216,7 @@ class ArchitectureTest {
                                 SLF4J,
                                 "dev.quorate.transport.http.route",
                                 "dev.quorate.wire..",
+                                "com.fasterxml.jackson.core..",
                                 "com.google.protobuf"),
                         15),
                 new Line(

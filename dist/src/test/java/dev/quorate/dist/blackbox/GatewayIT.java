@@ -53,6 +53,10 @@ class GatewayIT {
             + "|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|token|remaining_bytes|blob)\":)\"[^\"]*\""
             + "|(?<=\"ID\":)\"\\d{12,}\"|(?<=127.0.0.1:)\\d{2,}");
 
+    /** Text of a syntax error, which each JSON library words differently. */
+    private static final Pattern SYNTAX_ERROR = Pattern.compile("(?<=\"message\":\")(?:invalid JSON: |invalid character "
+            + "|(?:proto: )?unexpected EOF|proto: syntax error [^\"]*invalid escape code)(?:[^\"\\\\]++|\\\\.)*+");
+
     @TempDir
     static Path work;
 
@@ -128,7 +132,7 @@ class GatewayIT {
         private static String mask(String path, String body) {
             String compact = TOKEN.matcher(body.replace('\u00a0', ' '))
                     .replaceAll(token -> token.group(1) == null ? "" : Matcher.quoteReplacement(token.group(1)));
-            String masked = DIFFERENT.matcher(compact).replaceAll("?");
+            String masked = DIFFERENT.matcher(SYNTAX_ERROR.matcher(compact).replaceAll("syntax error")).replaceAll("?");
             return path.equals("maintenance/hash") ? masked.replaceAll("\"hash\":\\d+", "\"hash\":?") : masked;
         }
     }

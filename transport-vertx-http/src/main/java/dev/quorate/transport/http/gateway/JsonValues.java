@@ -4,18 +4,17 @@ package dev.quorate.transport.http.gateway;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.transport.http.route.Body;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The JSON values of a request body, which follow each other without separator. Not thread-safe. */
+/** The JSON values of a request body, which follow each other without separator. Confined to the event loop. */
 final class JsonValues {
-    private static final int CAPACITY = 512;
-
     private final Body body;
     private final int bytesMax;
-    private final JsonScanner scanner = new JsonScanner();
-    private byte[] buffer = new byte[CAPACITY];
-    private int start; // of the next value
-    private int scanned;
-    private int end;
+    private CompletableFuture<Bytes> result = CompletableFuture.completedFuture(Bytes.EMPTY);
+    private Bytes unread = Bytes.EMPTY;
+
+    /** Null between values, so that an idle stream holds no parser. */
+    private @Nullable PartialValue value;
 
     /**
      * Creates a reader.
@@ -29,57 +28,79 @@ final class JsonValues {
     }
 
     /**
-     * Reads the next value.
+     * Reads the next value. Not called again after a failure.
      *
      * @return the value; empty after the last one. Fails with {@link JsonException} if it is invalid, and with
      *     {@code RESOURCE_EXHAUSTED} if it is too long
      */
     CompletableFuture<Bytes> next() {
-        int after;
-        try {
-            after = scanner.endOfValue(buffer, scanned, end);
-        } catch (JsonException e) {
-            return CompletableFuture.failedFuture(e);
+        CompletableFuture<Bytes> next = new CompletableFuture<>();
+        result = next;
+        if (!unread.isEmpty()) {
+            receive(unread, null);
         }
-        if (after >= 0) {
-            return CompletableFuture.completedFuture(value(after));
-        }
-        scanned = end;
-        if (end - start > bytesMax) {
-            return CompletableFuture.failedFuture(GatewayStatus.tooLarge(end - start, bytesMax));
-        }
-        return body.next().thenCompose(piece -> {
-            if (piece.isEmpty()) {
-                return CompletableFuture.completedFuture(scanner.endOfInput() ? value(end) : Bytes.EMPTY);
-            }
-            append(piece);
-            return next();
-        });
+        read(next);
+        return next;
     }
 
-    /** Returns the value that ends here, without the spaces around it. */
-    private Bytes value(int after) {
-        int first = start;
-        while (buffer[first] <= ' ') {
-            first++;
+    /** Loops over pieces that exist already; a recursion could exhaust the stack. */
+    private void read(CompletableFuture<Bytes> next) {
+        while (!next.isDone()) {
+            CompletableFuture<Bytes> piece = body.next();
+            if (!piece.isDone()) {
+                piece.whenComplete((bytes, failure) -> {
+                    receive(bytes, failure);
+                    read(next);
+                });
+                return;
+            }
+            piece.whenComplete(this::receive);
         }
-        start = after;
-        scanned = after;
-        return Bytes.copyOf(buffer, first, after - first);
+    }
+
+    private void receive(Bytes piece, @Nullable Throwable failure) {
+        if (failure != null) {
+            fail(failure);
+        } else if (!result.isDone()) {
+            try {
+                append(piece);
+            } catch (RuntimeException e) {
+                fail(e);
+            }
+        }
     }
 
     private void append(Bytes piece) {
-        if (buffer.length - end < piece.length()) {
-            int length = end - start;
-            int needed = length + piece.length();
-            byte[] target = needed <= buffer.length ? buffer : new byte[2 * needed];
-            System.arraycopy(buffer, start, target, 0, length);
-            buffer = target;
-            scanned -= start;
-            end = length;
-            start = 0;
+        unread = Bytes.EMPTY;
+        Bytes content = value == null ? withoutLeadingSpaces(piece) : piece;
+        if (value == null && content.isEmpty()) {
+            if (piece.isEmpty()) {
+                result.complete(Bytes.EMPTY);
+            }
+            return;
         }
-        piece.copyTo(buffer, end);
-        end += piece.length();
+        PartialValue current = value == null ? new PartialValue() : value;
+        value = current;
+        unread = current.append(content);
+        if (current.length() > bytesMax) {
+            throw GatewayStatus.tooLarge(current.length(), bytesMax);
+        }
+        if (current.isComplete()) {
+            value = null;
+            result.complete(current.text());
+        }
+    }
+
+    private static Bytes withoutLeadingSpaces(Bytes piece) {
+        int start = 0;
+        while (start < piece.length() && " \t\r\n".indexOf(piece.at(start)) >= 0) {
+            start++;
+        }
+        return piece.slice(start, piece.length());
+    }
+
+    private void fail(Throwable failure) {
+        value = null;
+        result.completeExceptionally(failure);
     }
 }

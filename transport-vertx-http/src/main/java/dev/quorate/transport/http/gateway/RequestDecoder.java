@@ -1,13 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.gateway;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -26,34 +35,59 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: protobuf-go v1.36.11, {@code encoding/protojson/decode.go}.
  */
 final class RequestDecoder {
-    /** etcd accepts 10,000, but refuses transactions with more than a few operations afterwards. */
-    private static final int DEPTH_MAX = 1000;
+    /** Allows 500 nested transactions. etcd accepts 10,000, but then refuses more than {@code --max-txn-ops}. */
+    private static final int DEPTH_MAX = 1500;
 
+    /** Parsers of requests. They share no table of field names, in which the names of clients would stay. */
+    static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxStringLength(Integer.MAX_VALUE) // the length of the request is limited
+                    .build())
+            .build();
+
+    private static final int SHOWN_CHARS_MAX = 200;
     private static final int LONG_BITS = 64;
     private static final int INT_BITS = 32;
 
     private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
-    private final JsonReader json;
+    private final JsonParser json;
     private final ProtoWriter message;
 
-    private RequestDecoder(Bytes text) {
-        json = new JsonReader(text);
-        message = new ProtoWriter(text.length());
+    private RequestDecoder(JsonParser json, int capacity) {
+        this.json = json;
+        this.message = new ProtoWriter(capacity);
     }
 
     /**
-     * Converts a value.
+     * Converts the first value of a text.
      *
-     * @param type type of the message
-     * @param text value with valid syntax
      * @return the encoded message
-     * @throws JsonException if the value does not fit the type
+     * @throws JsonException if the value is invalid or does not fit the type
      */
     static Bytes decode(Descriptor type, Bytes text) {
-        RequestDecoder decoder = new RequestDecoder(text);
-        decoder.message(type, 1);
-        return decoder.message.toBytes();
+        CharBuffer chars = utf8(text);
+        try (JsonParser json = JSON.createParser(chars.array(), 0, chars.limit())) {
+            RequestDecoder decoder = new RequestDecoder(json, text.length());
+            json.nextToken();
+            decoder.message(type);
+            return decoder.message.toBytes();
+        } catch (IOException e) {
+            throw JsonException.syntax(e);
+        }
+    }
+
+    /** Decodes strictly. The parsers of bytes accept overlong sequences and guess other encodings. */
+    private static CharBuffer utf8(Bytes text) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(text.sharedArray(), text.sharedOffset(), text.length()));
+        } catch (CharacterCodingException e) {
+            throw JsonException.syntax("the text is not UTF-8");
+        }
     }
 
     private static @Nullable FieldDescriptor fieldOf(Descriptor type, String name) {
@@ -67,104 +101,102 @@ final class RequestDecoder {
         return fields;
     }
 
-    private void message(Descriptor type, int depth) {
-        if (depth > DEPTH_MAX) {
-            throw new JsonException("proto: exceeded max recursion depth");
-        }
-        expect('{');
+    /** Reads the object that begins at the current token. */
+    private void message(Descriptor type) throws IOException {
+        expect(JsonToken.START_OBJECT);
         Set<FieldDescriptor> seen = new HashSet<>();
         Set<OneofDescriptor> chosen = new HashSet<>();
-        while (!json.take('}')) {
-            json.take(',');
-            int start = json.next();
-            FieldDescriptor field = fieldOf(type, json.string().toUtf8());
-            json.take(':');
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            JsonLocation start = json.currentTokenLocation();
+            FieldDescriptor field = fieldOf(type, name);
+            JsonToken first = json.nextToken();
             if (field == null) {
-                json.skip();
-                continue;
+                json.skipChildren();
+            } else if (!seen.add(field)) {
+                throw error(start, "duplicate field \"" + name + "\"");
+            } else if (first != JsonToken.VALUE_NULL) { // null selects the default value
+                OneofDescriptor oneof = field.getContainingOneof();
+                if (oneof != null && !chosen.add(oneof)) {
+                    throw error(
+                            start, "error parsing \"" + name + "\", oneof " + oneof.getFullName() + " is already set");
+                }
+                field(field);
             }
-            if (!seen.add(field)) {
-                throw json.error(start, "duplicate field " + json.tokenAt(start));
-            }
-            if (json.peek() == 'n') {
-                json.word(); // JSON null selects the default value
-                continue;
-            }
-            OneofDescriptor oneof = field.getContainingOneof();
-            if (oneof != null && !chosen.add(oneof)) {
-                throw json.error(
-                        start,
-                        "error parsing " + json.tokenAt(start) + ", oneof " + oneof.getFullName() + " is already set");
-            }
-            field(field, depth);
         }
     }
 
-    private void expect(char bracket) {
-        int start = json.next();
-        if (!json.take(bracket)) {
-            throw json.syntaxError(start, "unexpected token " + json.tokenAt(start));
+    private void expect(JsonToken bracket) throws IOException {
+        if (!json.hasToken(bracket)) {
+            throw new JsonException(
+                    "proto: syntax error " + place(json.currentTokenLocation()) + ": unexpected token " + token());
         }
     }
 
-    private void field(FieldDescriptor field, int depth) {
+    private void field(FieldDescriptor field) throws IOException {
         if (!field.isRepeated()) {
-            value(field, depth);
+            value(field);
             return;
         }
-        expect('[');
-        while (!json.take(']')) {
-            json.take(',');
-            value(field, depth);
+        expect(JsonToken.START_ARRAY);
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            value(field);
         }
     }
 
-    private void value(FieldDescriptor field, int depth) {
+    private void value(FieldDescriptor field) throws IOException {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             int mark = message.begin(field.getNumber());
-            message(field.getMessageType(), depth + 1);
+            message(field.getMessageType());
             message.end(mark);
-            return;
-        }
-        int start = json.next();
-        if (!scalar(field)) {
-            throw json.error(
-                    start,
+        } else if (!scalar(field)) {
+            throw error(
+                    json.currentTokenLocation(),
                     "invalid value for " + field.getType().name().toLowerCase(Locale.ROOT) + " field "
-                            + field.getJsonName() + ": " + json.tokenAt(start));
+                            + field.getJsonName() + ": " + token());
         }
+    }
+
+    /** Returns the error for a value that does not fit, with the text of protobuf-go. */
+    private static JsonException error(JsonLocation start, String problem) {
+        return new JsonException("proto: " + place(start) + ": " + problem);
+    }
+
+    private static String place(JsonLocation start) {
+        return "(line " + start.getLineNr() + ":" + start.getColumnNr() + ")";
+    }
+
+    /** Returns the current token for an error message. */
+    private String token() throws IOException {
+        String text = String.valueOf(json.getText());
+        String shown = text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
+        return json.hasToken(JsonToken.VALUE_STRING) ? '"' + shown + '"' : shown;
     }
 
     /** Writes a value; returns false if it does not fit the field. */
-    private boolean scalar(FieldDescriptor field) {
-        int number = field.getNumber();
-        char first = json.peek();
-        if (first == '"') {
-            return string(field, json.string());
-        } else if (first == '{' || first == '[') {
-            return false;
+    private boolean scalar(FieldDescriptor field) throws IOException {
+        JsonToken token = json.currentToken();
+        if (token == JsonToken.VALUE_STRING) {
+            return string(field, json.getText());
         }
-        String word = json.word();
-        switch (field.getType()) {
+        return switch (field.getType()) {
             case BOOL -> {
-                boolean known = word.equals("true") || word.equals("false");
-                if (known) {
-                    message.varintAlways(number, word.equals("true") ? 1 : 0);
-                }
-                return known;
+                message.varintAlways(field.getNumber(), token == JsonToken.VALUE_TRUE ? 1 : 0);
+                yield token.isBoolean();
             }
-            case STRING, BYTES -> {
-                return false;
-            }
-            default -> {
-                return number(field, word);
-            }
-        }
+            case STRING, BYTES -> false;
+            default -> token.isNumeric() && number(field, json.getText());
+        };
     }
 
-    private boolean string(FieldDescriptor field, Bytes text) {
+    private boolean string(FieldDescriptor field, String text) {
         switch (field.getType()) {
-            case STRING -> message.bytesAlways(field.getNumber(), text);
+            case STRING -> {
+                if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+                    throw JsonException.syntax("field " + field.getJsonName() + " has half of a surrogate pair");
+                }
+                message.stringAlways(field.getNumber(), text);
+            }
             case BYTES -> {
                 byte[] content = base64(text);
                 if (content == null) {
@@ -173,7 +205,7 @@ final class RequestDecoder {
                 message.bytesAlways(field.getNumber(), content, 0, content.length);
             }
             case ENUM -> {
-                EnumValueDescriptor value = field.getEnumType().findValueByName(text.toUtf8());
+                EnumValueDescriptor value = field.getEnumType().findValueByName(text);
                 if (value != null) {
                     message.varintAlways(field.getNumber(), value.getNumber());
                 }
@@ -182,23 +214,15 @@ final class RequestDecoder {
                 return false;
             }
             default -> {
-                return number(field, text.toUtf8());
+                return number(field, text);
             }
         }
         return true;
     }
 
-    private static byte @Nullable [] base64(Bytes text) {
-        byte[] encoded = text.toArray();
-        boolean ofUrls = false;
-        boolean lines = false;
-        for (byte part : encoded) {
-            ofUrls |= part == '-' || part == '_';
-            lines |= part == '\n' || part == '\r';
-        }
-        if (lines) { // ignored by Go
-            encoded = text.toUtf8().replaceAll("[\r\n]", "").getBytes(StandardCharsets.UTF_8);
-        }
+    private static byte @Nullable [] base64(String text) {
+        boolean ofUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+        String encoded = text.replace("\r", "").replace("\n", ""); // ignored by Go
         try {
             return (ofUrls ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(encoded);
         } catch (IllegalArgumentException e) {

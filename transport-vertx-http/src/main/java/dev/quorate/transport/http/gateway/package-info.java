@@ -6,9 +6,8 @@
  * object to the protobuf message of an RPC, and {@code JsonMessage} does the reverse. Both use the descriptors of the
  * messages, so that no RPC needs code of its own.
  *
- * <p>The package reads and writes JSON without a library, because clients see the texts of syntax errors, and etcd
- * returns those of Go's {@code encoding/json}. Everything runs on the event loop of the connection, except steps that
- * may block or take long.
+ * <p>Requests are parsed with jackson-core: syntax errors have the status and code of etcd, and other texts. Everything
+ * runs on the event loop of the connection, except steps that may block or take long.
  *
  * <p>Source: etcd v3.7.1, {@code server/embed/serve.go}; grpc-gateway v2.29, {@code runtime}; protobuf-go v1.36,
  * {@code encoding/protojson}.

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.wire.etcdserverpb.AuthRoleAddRequest;
 import dev.quorate.wire.etcdserverpb.Compare;
 import dev.quorate.wire.etcdserverpb.PutRequest;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RequestOp;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,15 +100,21 @@ class RequestDecoderTest {
     void reportsThePlaceOfAnErrorInCharacters() {
         assertThatThrownBy(() -> range("{\n\"\u00e9\":1, \"key\":5}"))
                 .hasMessage("proto: (line 2:14): invalid value for bytes field key: 5");
-        assertThatThrownBy(() -> range("{\"\\ud83dx\":1}")).hasMessage("proto: unexpected EOF");
-        assertThatThrownBy(() -> range("{\"\\ud83dx\":123}"))
-                .hasMessage("proto: syntax error (line 1:2): invalid escape code \"x\\\":123\" in string");
+    }
+
+    @Test
+    void refusesStringsThatAreNotUnicode() {
+        for (String name : new String[] {"x\\ud83d", "\\ude00x", "\300\200", "\355\240\275", "\377"}) {
+            Bytes text = Bytes.wrap(("{\"name\":\"" + name + "\"}").getBytes(StandardCharsets.ISO_8859_1));
+            assertThatThrownBy(() -> RequestDecoder.decode(AuthRoleAddRequest.getDescriptor(), text))
+                    .hasMessageStartingWith("invalid JSON: ");
+        }
     }
 
     @Test
     void limitsTheDepthOfMessages() {
         String nested = "{\"success\":[{\"request_txn\":".repeat(600) + "{}" + "}]}".repeat(600);
         assertThatThrownBy(() -> RequestDecoder.decode(TxnRequest.getDescriptor(), Bytes.utf8(nested)))
-                .hasMessage("proto: exceeded max recursion depth");
+                .hasMessageStartingWith("invalid JSON: Document nesting depth (1501) exceeds");
     }
 }
