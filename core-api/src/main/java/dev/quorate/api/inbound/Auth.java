@@ -61,6 +61,16 @@ public interface Auth {
     }
 
     /**
+     * Checks that the caller is a user, if authentication is enabled. A transport calls this before it reads a request.
+     * The check requires no role, grants no permission and is not audited.
+     *
+     * @return fails with {@code USER_EMPTY} or {@code INVALID_AUTH_TOKEN}. By default, all callers pass
+     */
+    default CompletableFuture<Void> checkCaller() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Logs a user in.
      *
      * @param name name of the user

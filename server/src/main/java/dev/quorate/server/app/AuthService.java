@@ -110,6 +110,11 @@ final class AuthService implements Auth {
         return CompletableFuture.completedFuture(statusOf(auth.state()));
     }
 
+    @Override
+    public CompletableFuture<Void> checkCaller() {
+        return access.asUser(() -> CompletableFuture.completedFuture(null));
+    }
+
     private AuthStatusResponse statusOf(AuthState state) {
         return new AuthStatusResponse(header.get(), state.enabled(), state.revision());
     }

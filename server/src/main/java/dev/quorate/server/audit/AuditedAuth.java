@@ -49,6 +49,11 @@ record AuditedAuth(Auth auth, CallAudit audit) implements Auth {
     }
 
     @Override
+    public CompletableFuture<Void> checkCaller() {
+        return auth.checkCaller();
+    }
+
+    @Override
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
         return audit.change(
                 Subject.ofNames(SERVICE + "Authenticate", name),
