@@ -54,8 +54,9 @@ class GatewayIT {
             + "|(?<=\"ID\":)\"\\d{12,}\"|(?<=127.0.0.1:)\\d{2,}");
 
     /** Text of a syntax error, which each JSON library words differently. */
-    private static final Pattern SYNTAX_ERROR = Pattern.compile("(?<=\"message\":\")(?:invalid JSON: |invalid character "
-            + "|(?:proto: )?unexpected EOF|proto: syntax error [^\"]*invalid escape code)(?:[^\"\\\\]++|\\\\.)*+");
+    private static final Pattern SYNTAX_ERROR = Pattern.compile(
+            "(?<=\"message\":\")(?:invalid JSON: |invalid character "
+                    + "|(?:proto: )?unexpected EOF|proto: syntax error [^\"]*invalid escape code)(?:[^\"\\\\]++|\\\\.)*+");
 
     @TempDir
     static Path work;
@@ -132,7 +133,9 @@ class GatewayIT {
         private static String mask(String path, String body) {
             String compact = TOKEN.matcher(body.replace('\u00a0', ' '))
                     .replaceAll(token -> token.group(1) == null ? "" : Matcher.quoteReplacement(token.group(1)));
-            String masked = DIFFERENT.matcher(SYNTAX_ERROR.matcher(compact).replaceAll("syntax error")).replaceAll("?");
+            String masked = DIFFERENT
+                    .matcher(SYNTAX_ERROR.matcher(compact).replaceAll("syntax error"))
+                    .replaceAll("?");
             return path.equals("maintenance/hash") ? masked.replaceAll("\"hash\":\\d+", "\"hash\":?") : masked;
         }
     }
@@ -192,6 +195,14 @@ class GatewayIT {
             }
             expected.put("WebSocket", watchOverWebSocket(real));
             actual.put("WebSocket", watchOverWebSocket(quorate));
+            String longPut = "kv/put {\"key\":\"YQ==\",\"value\":\"" + "A".repeat(200_000);
+            for (String caller : List.of("", "Authorization=nonsense ", "@root ")) {
+                expected.put("long request " + caller, real.send(caller + longPut + "\"}"));
+                actual.put("long request " + caller, quorate.send(caller + longPut + "\"}"));
+            }
+            assertThat(quorate.send(longPut).get(1))
+                    .as("refused before its end")
+                    .contains("user name is empty");
         }
         assertThat(number).isGreaterThan(200);
         actual.entrySet().removeIf(response -> expected.remove(response.getKey(), response.getValue()));

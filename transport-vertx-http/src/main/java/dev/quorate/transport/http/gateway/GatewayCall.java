@@ -22,6 +22,7 @@ import dev.quorate.wire.rpc.UnaryRpc;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,7 @@ final class GatewayCall {
      *
      * @param services services of the member
      * @param messageBytesMax maximum size of an encoded request
+     * @param budget limits the requests that are not decoded yet
      * @param slots limits the number of concurrent calls
      * @param loop runs tasks on the event loop
      * @param pool runs tasks that block or take long
@@ -53,15 +55,11 @@ final class GatewayCall {
     record Settings(
             Services services,
             int messageBytesMax,
+            RequestBudget budget,
             CallSlots slots,
             Executor loop,
             Executor pool,
-            CallMonitoring monitoring) {
-        /** Limit for a request in JSON, which is longer than its message because of base64 and field names. */
-        int jsonBytesMax() {
-            return (int) Math.min(Integer.MAX_VALUE / 2, 4L * messageBytesMax);
-        }
-    }
+            CallMonitoring monitoring) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
 
@@ -78,16 +76,27 @@ final class GatewayCall {
     private final JsonValues values;
     private final RpcCounters counters;
 
+    /** Completes on the event loop when the caller is identified. Nothing is read before. */
+    private final CompletableFuture<Void> identified = new CompletableFuture<>();
+
     GatewayCall(Settings settings, GatewayMethod method, RpcCounters counters, HttpRequest request) {
         this.settings = settings;
         this.method = method;
         this.request = request;
-        this.values = new JsonValues(request.body(), settings.jsonBytesMax());
+        this.values = new JsonValues(
+                request.body(), jsonBytesMax(settings.messageBytesMax()), settings.budget(), settings.loop());
         this.counters = counters;
+    }
+
+    /** Returns the limit for a request in JSON, which is longer than its message because of base64 and names. */
+    static int jsonBytesMax(int messageBytesMax) {
+        return (int) Math.min(Integer.MAX_VALUE / 2, 4L * messageBytesMax);
     }
 
     /** Serves the request. */
     CompletableFuture<? extends Reply> serve() {
+        request.disconnected().thenRunAsync(() -> values.fail(new CancellationException()), settings.loop());
+        identify();
         if (method.rpc() instanceof UnaryRpc<?, ?> unary) {
             return attempt(() -> unary(unary))
                     .exceptionally(failure -> GatewayStatus.of(failure).page());
@@ -106,6 +115,23 @@ final class GatewayCall {
                         }),
                         settings.loop())
                 .exceptionally(failure -> GatewayStatus.of(failure).page());
+    }
+
+    /**
+     * Restricts a caller without a user to short requests. These reach the service, which knows the RPCs that need no
+     * user, answers with the errors of etcd, and records its refusals in the audit log.
+     */
+    private void identify() {
+        attempt(() -> settings.services().as(caller()).auth().checkCaller())
+                .whenCompleteAsync(
+                        (known, failure) -> {
+                            boolean hasUsers = !(failure instanceof UnsupportedOperationException);
+                            if (failure != null && hasUsers) {
+                                values.restrict(failure);
+                            }
+                            identified.complete(null);
+                        },
+                        settings.loop());
     }
 
     private CompletableFuture<Reply> stream(Supplier<CompletableFuture<? extends Responses>> start) {
@@ -161,18 +187,22 @@ final class GatewayCall {
 
     /** Reads the request message. The rest of the body is ignored, as in etcd. */
     private CompletableFuture<Bytes> message() {
-        return values.next().thenCompose(this::decoded);
+        return nextValue().thenCompose(this::decoded);
+    }
+
+    private CompletableFuture<Bytes> nextValue() {
+        return identified.thenCompose(known -> values.next());
     }
 
     private CompletableFuture<Bytes> decoded(Bytes value) {
-        return value.length() <= SHORT_BYTES
-                ? CompletableFuture.completedFuture(decode(value))
-                : CompletableFuture.supplyAsync(() -> decode(value), settings.pool());
+        Executor executor = value.length() <= SHORT_BYTES ? Runnable::run : settings.pool();
+        return attempt(() -> CompletableFuture.supplyAsync(() -> decode(value), executor))
+                .whenComplete((message, failure) -> values.release());
     }
 
     /** Reads the next message of a call that has several. */
     private CompletableFuture<Optional<Bytes>> nextMessage() {
-        return values.next()
+        return nextValue()
                 .thenCompose(value -> decoded(value).thenApply(message -> {
                     counters.received(); // etcd counts the end as well
                     return value.isEmpty() ? Optional.empty() : Optional.of(message);

@@ -40,9 +40,26 @@ public final class GatewayRoutes implements RouteSet {
      * @param pool runs tasks that block or take long
      */
     public GatewayRoutes(Services services, ListenerSettings settings, Metrics metrics, Executor loop, Executor pool) {
+        this(
+                services,
+                settings,
+                metrics,
+                loop,
+                pool,
+                RequestBudget.ofHeap(GatewayCall.jsonBytesMax(settings.messageBytesMax())));
+    }
+
+    GatewayRoutes(
+            Services services,
+            ListenerSettings settings,
+            Metrics metrics,
+            Executor loop,
+            Executor pool,
+            RequestBudget budget) {
         this.settings = new GatewayCall.Settings(
                 services,
                 settings.messageBytesMax(),
+                budget,
                 new CallSlots(settings.concurrentStreamsMax() == 0 ? Long.MAX_VALUE : settings.concurrentStreamsMax()),
                 loop,
                 pool,

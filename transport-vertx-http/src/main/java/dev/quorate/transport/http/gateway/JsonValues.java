@@ -2,16 +2,26 @@
 package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.transport.http.route.Body;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON values of a request body, which follow each other without separator. Confined to the event loop. */
 final class JsonValues {
     private final Body body;
     private final int bytesMax;
+    private final RequestBudget budget;
+    private final Executor loop;
     private CompletableFuture<Bytes> result = CompletableFuture.completedFuture(Bytes.EMPTY);
     private Bytes unread = Bytes.EMPTY;
+    private long heldBytes;
+
+    /** The reason why the caller has no user; null if it has one or needs none. */
+    private @Nullable Throwable anonymous;
 
     /** Null between values, so that an idle stream holds no parser. */
     private @Nullable PartialValue value;
@@ -21,17 +31,28 @@ final class JsonValues {
      *
      * @param body the request body
      * @param bytesMax maximum length of a value
+     * @param budget limits the values that arrive in several pieces
+     * @param loop runs tasks on the event loop
      */
-    JsonValues(Body body, int bytesMax) {
+    JsonValues(Body body, int bytesMax, RequestBudget budget, Executor loop) {
         this.body = body;
         this.bytesMax = bytesMax;
+        this.budget = budget;
+        this.loop = loop;
+    }
+
+    /** Accepts only short values, because the caller has no user. Longer ones fail with the given reason. */
+    void restrict(Throwable reason) {
+        anonymous = reason;
     }
 
     /**
-     * Reads the next value. Not called again after a failure.
+     * Reads the next value, which keeps its share of the budget until {@link #release}. Not called again after a
+     * failure.
      *
-     * @return the value; empty after the last one. Fails with {@link JsonException} if it is invalid, and with
-     *     {@code RESOURCE_EXHAUSTED} if it is too long
+     * @return the value; empty after the last one. Fails with {@link JsonException} if it is invalid, with
+     *     {@code RESOURCE_EXHAUSTED} if it is too long or the budget is used up, and with {@code DEADLINE_EXCEEDED} if
+     *     it arrives too slowly
      */
     CompletableFuture<Bytes> next() {
         CompletableFuture<Bytes> next = new CompletableFuture<>();
@@ -82,13 +103,36 @@ final class JsonValues {
         PartialValue current = value == null ? new PartialValue() : value;
         value = current;
         unread = current.append(content);
-        if (current.length() > bytesMax) {
-            throw GatewayStatus.tooLarge(current.length(), bytesMax);
-        }
-        if (current.isComplete()) {
+        if (anonymous != null && current.length() > RequestBudget.SHORT_BYTES) {
+            fail(anonymous);
+        } else if (current.length() > bytesMax) {
+            fail(GatewayStatus.tooLarge(current.length(), bytesMax));
+        } else if (current.isComplete()) {
             value = null;
             result.complete(current.text());
+        } else {
+            boolean first = heldBytes == 0;
+            budget.grow(heldBytes, current.budgetBytes(), anonymous != null);
+            heldBytes = current.budgetBytes();
+            if (first) {
+                limitTime(result);
+            }
         }
+    }
+
+    private void limitTime(CompletableFuture<Bytes> pending) {
+        pending.copy()
+                .orTimeout(budget.timeMax().toNanos(), TimeUnit.NANOSECONDS)
+                .whenCompleteAsync(
+                        (text, failure) -> {
+                            if (!pending.isDone()) {
+                                fail(new EtcdException(
+                                        StatusCode.DEADLINE_EXCEEDED,
+                                        "etcdserver: request was not sent completely within "
+                                                + budget.timeMax().toSeconds() + " s"));
+                            }
+                        },
+                        loop);
     }
 
     private static Bytes withoutLeadingSpaces(Bytes piece) {
@@ -99,8 +143,19 @@ final class JsonValues {
         return piece.slice(start, piece.length());
     }
 
-    private void fail(Throwable failure) {
-        value = null;
-        result.completeExceptionally(failure);
+    /** Ends a pending read, if there is one. */
+    void fail(Throwable failure) {
+        if (!result.isDone()) {
+            value = null;
+            unread = Bytes.EMPTY;
+            release();
+            result.completeExceptionally(failure);
+        }
+    }
+
+    /** Returns the share of the last value to the budget. May be called on any thread before the next read. */
+    void release() {
+        budget.release(heldBytes);
+        heldBytes = 0;
     }
 }

@@ -11,8 +11,14 @@ import java.io.OutputStream;
 
 /** JSON value that arrives in pieces. Collects its text, and finds its end. Not thread-safe. */
 final class PartialValue {
+    /** Memory of a parser and of each level of nesting, as the length of a text that takes as much. */
+    private static final int PARSER_BYTES = 2 << 10;
+
+    private static final int LEVEL_BYTES = 16;
+
     private final ByteArrayOutputStream text = new ByteArrayOutputStream();
     private final JsonParser parser;
+    private int depthMax;
     private boolean complete;
 
     PartialValue() {
@@ -58,6 +64,7 @@ final class PartialValue {
             if (parser.getParsingContext().inRoot()) {
                 return true;
             }
+            depthMax = Math.max(depthMax, parser.getParsingContext().getNestingDepth());
             token = parser.nextToken();
         }
         return false;
@@ -69,6 +76,11 @@ final class PartialValue {
 
     int length() {
         return text.size();
+    }
+
+    /** Returns the share of the {@link RequestBudget} that the value needs. */
+    long budgetBytes() {
+        return (long) LEVEL_BYTES * depthMax + PARSER_BYTES + text.size();
     }
 
     Bytes text() {

@@ -4,6 +4,7 @@ package dev.quorate.transport.http.gateway;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.message.WatchMessages;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Responses of {@code etcdserverpb.Watch/Watch}. Requests are read only while the client reads responses. The stream
- * stays open after the last request, and after an invalid one, as in etcd.
+ * stays open after the last request, and after an invalid one, as in etcd. It fails if a request exceeds a limit.
  */
 final class WatchResponses implements Responses {
     private final Supplier<CompletableFuture<Optional<Bytes>>> requests;
@@ -25,6 +26,7 @@ final class WatchResponses implements Responses {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final WatchStream stream;
     private @Nullable CompletableFuture<Optional<Bytes>> requested; // confined, as the fields below, to the event loop
+    private @Nullable Throwable refusal;
     private boolean readingRequest;
     private boolean closed;
 
@@ -67,6 +69,9 @@ final class WatchResponses implements Responses {
             ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));
             WatchMessages.write(writer, response);
             waiting.complete(Optional.of(writer.toBytes()));
+        } else if (waiting != null && refusal != null && !closed) {
+            requested = null;
+            waiting.completeExceptionally(refusal);
         }
     }
 
@@ -83,6 +88,9 @@ final class WatchResponses implements Responses {
                                 stream.serve(WatchMessages.request(new ProtoReader(request.get())));
                                 deliver();
                                 readRequest();
+                            } else if (failure != null && EtcdException.causeOf(failure) instanceof EtcdException) {
+                                refusal = failure;
+                                deliver();
                             }
                         },
                         loop);

@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
@@ -33,6 +34,7 @@ final class FakeMember implements Watches, WatchStream {
     final List<Object> received = new ArrayList<>();
     final List<Caller> callers = new ArrayList<>();
     CompletableFuture<PutResponse> put = CompletableFuture.failedFuture(new IllegalStateException("no response"));
+    CompletableFuture<Void> callerCheck = CompletableFuture.completedFuture(null);
     boolean authEnabled;
     int watchesClosed;
     private final Queue<WatchResponse> responses = new ArrayDeque<>();
@@ -47,6 +49,8 @@ final class FakeMember implements Watches, WatchStream {
         Auth auth = fake(
                 Auth.class,
                 Map.of(
+                        "checkCaller",
+                        none -> callerCheck,
                         "localStatus",
                         none -> CompletableFuture.completedFuture(new AuthStatusResponse(HEADER, authEnabled, 1))));
         Services[] self = new Services[1];
@@ -57,12 +61,20 @@ final class FakeMember implements Watches, WatchStream {
         self[0] = fake(
                 Services.class,
                 Map.of(
-                        "as", as,
-                        "asStream", as,
-                        "kv", none -> kv,
-                        "health", none -> health,
-                        "auth", none -> auth,
-                        "watches", none -> this));
+                        "as",
+                        as,
+                        "asStream",
+                        as,
+                        "kv",
+                        none -> kv,
+                        "health",
+                        none -> health,
+                        "auth",
+                        none -> auth,
+                        "leases",
+                        none -> fake(Leases.class, Map.of()),
+                        "watches",
+                        none -> this));
         return self[0];
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.transport.http.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
@@ -23,21 +24,27 @@ import dev.quorate.transport.http.route.ReplyStream;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GatewayRoutesTest {
     private static final int REQUEST_BYTES = 1000;
     private static final String WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
     private final FakeMember member = new FakeMember();
-    private final GatewayRoutes routes = new GatewayRoutes(
+    private GatewayRoutes routes = new GatewayRoutes(
             member.services(),
             new ListenerSettings(List.of(), HttpSettings.DEFAULTS, null, true, REQUEST_BYTES, 2, KeepAlive.DEFAULTS),
             Metrics.NONE,
@@ -168,6 +175,98 @@ class GatewayRoutesTest {
                 .startsWith("429 {\"code\":8,\"message\":\"grpc: received message larger than max (");
         assertThat(textOf(request("/v3/kv/put", "{\"value\":\"", value, value, value, value)))
                 .startsWith("429 {\"code\":8,\"message\":\"grpc: received message larger than max (");
+    }
+
+    private void limit(long bytesMax, Duration timeMax, Executor loop, Executor pool) {
+        member.put = CompletableFuture.completedFuture(new PutResponse(FakeMember.HEADER, null));
+        routes = new GatewayRoutes(
+                member.services(),
+                new ListenerSettings(
+                        List.of(), HttpSettings.DEFAULTS, null, true, REQUEST_BYTES, 0, KeepAlive.DEFAULTS),
+                Metrics.NONE,
+                loop,
+                pool,
+                new RequestBudget(bytesMax, timeMax));
+    }
+
+    /** Returns a request that stops in the middle of a string. */
+    private static HttpRequest unfinished(String path, int bytes) {
+        SentBody body = new SentBody();
+        body.send("{\"key\":\"" + "A".repeat(bytes));
+        return request(path, body, Map.of(), Caller.client("", "", "client"));
+    }
+
+    private String putInPieces(int bytes) {
+        return textOf(request("/v3/kv/put", "{\"key\":\"", "A".repeat(bytes), "\"}"));
+    }
+
+    @Test
+    void identifiesTheCallerBeforeItReadsTheBody() {
+        limit(4_000_000, Duration.ofHours(1), Runnable::run, Runnable::run);
+        member.callerCheck = new CompletableFuture<>();
+        HttpRequest request = unfinished("/v3/kv/put", 70_000);
+        SentBody body = (SentBody) request.body();
+        body.send("AAAA");
+        CompletableFuture<? extends Reply> reply = serve(request);
+        assertThat(body.pieces).hasSize(2);
+
+        member.callerCheck.completeExceptionally(EtcdError.INVALID_AUTH_TOKEN.exception());
+
+        assertThat(reply.join().status()).isEqualTo(401);
+        assertThat(body.pieces).hasSize(1);
+        assertThat(textOf(unfinished("/v3/watch", 70_000))).startsWith("401 {\"error\":{\"code\":16,");
+        assertThat(member.received).isEmpty();
+        assertThat(putInPieces(1000))
+                .as("the service decides about short requests")
+                .startsWith("200 ");
+    }
+
+    @Test
+    void unfinishedRequestsShareOneLimit() {
+        limit(400_000, Duration.ofHours(1), Runnable::run, Runnable::run);
+        HttpRequest first = unfinished("/v3/kv/put", 140_000);
+        assertThat(serve(first)).isNotDone();
+        assertThat(serve(unfinished("/v3/watch", 140_000))).isNotDone();
+
+        assertThat(putInPieces(100_000)).isEqualTo("429 {\"code\":8,\"message\":\"etcdserver: too many requests\"}");
+        assertThat(textOf(unfinished("/v3/watch", 100_000))).startsWith("429 ");
+        assertThat(textOf(unfinished("/v3/lease/keepalive", 100_000))).startsWith("429 ");
+        assertThat(putInPieces(60_000)).as("short requests have a reserve").startsWith("200 ");
+
+        first.disconnected().complete(null);
+        for (int i = 0; i < 5; i++) {
+            assertThat(textOf(request("/v3/kv/put", "{\"key\":\"", "A".repeat(100_000), "\"x")))
+                    .startsWith("400 ");
+            assertThat(putInPieces(100_000)).startsWith("200 ");
+        }
+        member.callerCheck = CompletableFuture.failedFuture(EtcdError.USER_EMPTY.exception());
+        assertThat(putInPieces(1000)).as("users have a reserve").startsWith("429 ");
+    }
+
+    @Test
+    void endsAnUnfinishedRequestAfterTheTimeLimit() throws InterruptedException {
+        BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
+        limit(200_000, Duration.ofMillis(1), loop::add, Runnable::run);
+        for (String path : List.of("/v3/kv/put", "/v3/watch", "/v3/lease/keepalive")) { // each needs the whole budget
+            CompletableFuture<? extends Reply> reply = serve(unfinished(path, 140_000));
+            while (!reply.isDone()) {
+                loop.take().run();
+            }
+            assertThat(reply.join().status()).as(path).isEqualTo(504);
+        }
+    }
+
+    @Test
+    void decodesLongMessagesOfAStreamOnThePool() {
+        List<Runnable> pool = new ArrayList<>();
+        limit(200_000, Duration.ofHours(1), Runnable::run, pool::add);
+        serve(request("/v3/watch", "{\"create_request\":{\"key\":\"" + "A".repeat(100_000), "\"}}"));
+        assertThat(member.received).isEmpty();
+        assertThat(putInPieces(100_000)).as("the message keeps its share").startsWith("429 ");
+
+        pool.remove(0).run();
+
+        assertThat(member.received).hasExactlyElementsOfTypes(WatchCreateRequest.class);
     }
 
     @Test

@@ -38,12 +38,14 @@ class JsonValuesTest {
             @Override
             public void close() {}
         };
-        return new JsonValues(body, BYTES_MAX);
+        return new JsonValues(body, BYTES_MAX, RequestBudget.ofHeap(BYTES_MAX), Runnable::run);
     }
 
     private static Bytes next(JsonValues values) {
         try {
-            return values.next().join();
+            return values.next()
+                    .whenComplete((value, failure) -> values.release())
+                    .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof JsonException refused ? refused : e;
         }
@@ -117,14 +119,20 @@ class JsonValuesTest {
     void requestsOfTheLargestSizeAreDecodedOrRefused() {
         Mutations requests = new Mutations(JsonException.class, input -> txn(input, 8 << 10));
         String compare = "{\"compare\":[{";
-        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"key\":\"", "AAAA", "\"}]}")).isTrue();
-        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"key\":\"", "\\u0041\\n", "!\"}]}")).isFalse();
-        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":1", "0", "}]}")).isFalse();
-        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":\"1.", "0", "\"}]}")).isTrue();
-        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":\"1e", "9", "\"}]}")).isFalse();
+        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"key\":\"", "AAAA", "\"}]}"))
+                .isTrue();
+        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"key\":\"", "\\u0041\\n", "!\"}]}"))
+                .isFalse();
+        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":1", "0", "}]}"))
+                .isFalse();
+        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":\"1.", "0", "\"}]}"))
+                .isTrue();
+        assertThat(requests.checkLargest(BYTES_MAX, compare + "\"version\":\"1e", "9", "\"}]}"))
+                .isFalse();
         assertThat(requests.checkLargest(BYTES_MAX, compare, "},{", "}]}")).isTrue();
         assertThat(requests.checkLargest(BYTES_MAX, "{\"", "n", "\":1}")).isFalse();
         assertThat(requests.checkLargest(BYTES_MAX, "{\"x\":", "[", "")).isFalse();
-        assertThat(requests.checkLargest(BYTES_MAX, "", "{\"success\":[{\"request_txn\":", "")).isFalse();
+        assertThat(requests.checkLargest(BYTES_MAX, "", "{\"success\":[{\"request_txn\":", ""))
+                .isFalse();
     }
 }
