@@ -7,10 +7,13 @@ import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.ReplyStream;
+import io.netty.channel.ChannelPipeline;
 import io.vertx.core.Context;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,13 +49,19 @@ final class WebSocketExchange {
 
     /** Returns whether a request opens a WebSocket to the gateway. */
     static boolean accepts(HttpServerRequest request, String target) {
-        return target.startsWith(GATEWAY) && "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+        return request.version() != HttpVersion.HTTP_2
+                && target.startsWith(GATEWAY)
+                && "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
     }
 
     /** Accepts the WebSocket and serves the request. */
     static void open(HttpExchange.Settings settings, HttpServerRequest request, String target, Caller caller) {
         Context loop = settings.vertx().getOrCreateContext();
         Map<String, List<String>> headers = Map.of("Authorization", List.of(token(request)));
+        ChannelPipeline pipeline =
+                ((ConnectionBase) request.connection()).channel().pipeline();
+        FrameSplitter splitter = new FrameSplitter();
+        splitter.install(pipeline);
         request.toWebSocket()
                 .onSuccess(socket -> {
                     WebSocketExchange exchange = new WebSocketExchange(socket, loop);
@@ -62,7 +71,12 @@ final class WebSocketExchange {
                             .whenComplete(
                                     (answer, failure) -> loop.runOnContext(now -> exchange.reply(answer, failure)));
                 })
-                .onFailure(failure -> LOG.debug("a WebSocket was not opened", failure));
+                .onFailure(failure -> {
+                    LOG.debug("a WebSocket was not opened", failure);
+                    if (pipeline.context(splitter) != null) { // the connection may serve further requests
+                        pipeline.remove(splitter);
+                    }
+                });
     }
 
     private static String token(HttpServerRequest request) {
