@@ -2,9 +2,9 @@
 package dev.quorate.transport.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.transport.http.route.Body;
@@ -87,7 +87,7 @@ class JsonValuesTest {
     }
 
     /** A text that the decoder accepts as a whole gives the same, valid message in pieces of any length. */
-    private static void decodeInPieces(String input) throws InvalidProtocolBufferException {
+    private static void decodeInPieces(String input) {
         Bytes whole;
         try {
             whole = RequestDecoder.decode(TxnRequest.getDescriptor(), Bytes.wrap(Mutations.bytes(input)));
@@ -95,7 +95,7 @@ class JsonValuesTest {
             txn(input, 3); // succeeds if only the bytes after the first value are not UTF-8
             return;
         }
-        TxnRequest.parseFrom(whole.toArray());
+        assertThatCode(() -> TxnRequest.parseFrom(whole.toArray())).doesNotThrowAnyException();
         for (int pieceBytes : new int[] {1, 7, BYTES_MAX}) {
             try {
                 assertThat(txn(input, pieceBytes)).isEqualTo(whole);
