@@ -185,8 +185,8 @@ public final class MvccStore {
         return readPublished(query);
     }
 
-    /** Reads a page of a stream; see {@link RangeReader#range(RangeRequest, int)}. */
-    RangeResponse page(RangeRequest request, int bytesMax) {
+    /** Reads the first keys of a range. The page ends once it has reached a size. */
+    public RangeResponse page(RangeRequest request, int bytesMax) {
         return readPublished(view -> view.reader().range(request, bytesMax));
     }
 

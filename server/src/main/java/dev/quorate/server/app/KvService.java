@@ -27,6 +27,7 @@ import dev.quorate.txn.TxnChecks;
 import dev.quorate.txn.TxnExecutor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,13 @@ final class KvService implements Kv {
                     () -> reads.read(false, () -> timedRange(reader, request, start), () -> isShort(request)));
         }
         return reads.read(!request.serializable(), () -> timedRange(reader, request, start), () -> isShort(request));
+    }
+
+    /** Reads the first keys of a range until they reach a size. Checks no permission. */
+    CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
+        counts.range();
+        return reads.read(
+                !request.serializable(), () -> headers.fill(store.page(request, bytesMax)), () -> isShort(request));
     }
 
     private RangeResponse timedRange(Supplier<Identity> reader, RangeRequest request, long startNanos) {
@@ -206,6 +214,12 @@ final class KvService implements Kv {
 
     @Override
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        return txn(request, access::propose);
+    }
+
+    /** Executes a transaction, and passes it to a function if it can write. */
+    CompletableFuture<TxnResponse> txn(
+            TxnRequest request, Function<Command.Txn, CompletableFuture<TxnResponse>> propose) {
         CompletableFuture<TxnResponse> rejection = quota.rejectIfExceeded(Quota.costOf(request));
         if (rejection != null) {
             return rejection;
@@ -223,7 +237,7 @@ final class KvService implements Kv {
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));
         }
-        return access.propose(new Command.Txn(request));
+        return propose.apply(new Command.Txn(request));
     }
 
     private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {

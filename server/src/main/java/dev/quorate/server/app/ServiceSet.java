@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Locks;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
  * <p>Used directly, the services have all permissions. That is how the member itself and programs that embed it use
  * them. Transports use {@link #as} and {@link #asStream}.
  */
-final class ServiceSet implements Services {
+final class ServiceSet implements Services, Delegate.Source {
     final Replication replication;
     final AsyncDelays delays;
     final PauseDetector pauseDetector;
@@ -131,6 +132,11 @@ final class ServiceSet implements Services {
     @Override
     public Services asStream(Caller caller) {
         return caller.equals(Caller.TRUSTED) ? this : new CallerServices(this, accessControl.of(caller));
+    }
+
+    @Override
+    public Delegate delegateOf(Caller caller) {
+        return new CallerDelegate(this, caller);
     }
 
     FaultHandler faults() {

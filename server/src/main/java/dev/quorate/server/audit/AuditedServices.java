@@ -4,6 +4,7 @@ package dev.quorate.server.audit;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Kv;
@@ -21,7 +22,7 @@ import org.apiguardian.api.API;
  * <p>Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class AuditedServices implements Services {
+public final class AuditedServices implements Services, Delegate.Source {
     private final Services services;
     private final CallAudit audit;
 
@@ -54,6 +55,11 @@ public final class AuditedServices implements Services {
     @Override
     public Services asStream(Caller caller) {
         return new AuditedServices(services.asStream(caller), auditOf(caller));
+    }
+
+    @Override
+    public Delegate delegateOf(Caller caller) {
+        return new AuditedDelegate(((Delegate.Source) services).delegateOf(caller), auditOf(caller));
     }
 
     @Override

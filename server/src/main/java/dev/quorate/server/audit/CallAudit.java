@@ -28,6 +28,12 @@ record CallAudit(AuditLog log, Caller caller, Function<Caller, String> users) {
             EtcdError.NO_PASSWORD_USER,
             EtcdError.AUTH_OLD_REVISION);
 
+    /** Returns an audit that keeps the current user of the caller, even if its token becomes invalid. */
+    CallAudit identified() {
+        String user = users.apply(caller);
+        return user.isEmpty() ? this : new CallAudit(log, caller, same -> user);
+    }
+
     /** Records a call that changes something. Returns the future itself, so that the caller can cancel the request. */
     <T> CompletableFuture<T> change(
             Subject subject, CompletableFuture<T> result, Function<? super T, ResponseHeader> header) {

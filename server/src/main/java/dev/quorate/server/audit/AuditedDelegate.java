@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.audit;
+
+import dev.quorate.api.inbound.Delegate;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseOp;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** Delegate that records denials, and transactions that have written or failed, with the keys of the caller. */
+record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
+    private static final String METHOD = "etcdserverpb.KV/Txn";
+
+    @Override
+    public boolean permits(RequestOp request) {
+        return delegate.permits(request);
+    }
+
+    @Override
+    public CompletableFuture<?> require(TxnRequest request, boolean linearizable) {
+        return delegate.require(request, linearizable).whenComplete((permitted, failure) -> {
+            if (failure != null) {
+                audit.denied(Subject.ofTxn(METHOD, request), failure);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, TxnRequest effect) {
+        CallAudit identified = audit.identified();
+        CompletableFuture<TxnResponse> result = delegate.txn(request, effect);
+        return result.whenComplete((response, failure) -> {
+            if (response == null || hasWritten(response)) {
+                identified.change(Subject.ofTxn(METHOD, effect), result, TxnResponse::header);
+            }
+        });
+    }
+
+    private static boolean hasWritten(ResponseOp response) {
+        return response instanceof PutResponse
+                || (response instanceof DeleteRangeResponse delete && delete.deleted() > 0)
+                || (response instanceof TxnResponse txn
+                        && txn.responses().stream().anyMatch(AuditedDelegate::hasWritten));
+    }
+
+    @Override
+    public CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
+        return delegate.page(request, bytesMax);
+    }
+
+    @Override
+    public Kv kv() {
+        return delegate.kv();
+    }
+
+    @Override
+    public Watches watches() {
+        return delegate.watches();
+    }
+
+    @Override
+    public Leases leases() {
+        return new AuditedLeases(delegate.leases(), audit);
+    }
+}
