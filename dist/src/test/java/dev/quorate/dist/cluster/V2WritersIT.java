@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of the v2 API write to all members of a cluster at once. */
+/** Clients of the v2 API write to all members of a cluster at once. A member without a majority still serves reads. */
 class V2WritersIT {
     private static final int CLIENTS = 12;
     private static final int WRITES = 20;
@@ -73,6 +73,20 @@ class V2WritersIT {
         });
     }
 
+    private void assertServesReadsAlone(ClusterProcess cluster) {
+        cluster.members().stream().skip(1).forEach(member -> member.process().kill());
+        String endpoint = cluster.members().get(0).endpoint();
+        for (String path : List.of("keys/count", "keys/queue", "members", "machines")) {
+            HttpRequest read = HttpRequest.newBuilder(URI.create("http://" + endpoint + "/v2/" + path))
+                    .build();
+            assertThat(http.sendAsync(read, HttpResponse.BodyHandlers.ofString())
+                            .join()
+                            .statusCode())
+                    .as(path)
+                    .isEqualTo(200);
+        }
+    }
+
     @Test
     void losesNoWriteOfManyClients() throws IOException, InterruptedException {
         Path program = TestPrograms.quorate();
@@ -98,6 +112,7 @@ class V2WritersIT {
                 assertThat(send(endpoint, "GET", "count?quorum=true", "").join().body())
                         .contains("\"value\":\"" + CLIENTS * (WRITES / 4) + "\"");
             }
+            assertServesReadsAlone(cluster);
         }
     }
 }

@@ -11,23 +11,31 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Directory of a {@link Listing}. Not thread-safe, but may be passed between threads. */
 final class Branch {
     private final NodePath path;
+    private final Consumer<NodePath> onDirectory;
     private final SortedMap<String, KeyValue> files = new TreeMap<>();
     private final SortedMap<String, Branch> directories = new TreeMap<>();
     private final Map<String, Long> replaced = new HashMap<>();
     private @Nullable KeyValue marker;
     private long firstCreateRevision = Long.MAX_VALUE;
 
-    Branch(NodePath path) {
+    /** @param onDirectory called before a directory is added, at any depth */
+    Branch(NodePath path, Consumer<NodePath> onDirectory) {
+        this.onDirectory = onDirectory;
         this.path = path;
     }
 
     Branch directory(String name) {
-        return directories.computeIfAbsent(name, first -> new Branch(path.child(name)));
+        return directories.computeIfAbsent(name, first -> {
+            NodePath child = path.child(name);
+            onDirectory.accept(child);
+            return new Branch(child, onDirectory);
+        });
     }
 
     /** Called for each file below this directory, at any depth. */
@@ -40,7 +48,9 @@ final class Branch {
     }
 
     void setReplaced(String name, long revision) {
-        replaced.put(name, revision);
+        if (files.containsKey(name)) {
+            replaced.put(name, revision);
+        }
     }
 
     void setMarker(KeyValue found) {

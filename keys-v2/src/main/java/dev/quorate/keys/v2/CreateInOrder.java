@@ -2,7 +2,6 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.LosslessUtf8;
-import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
@@ -21,14 +20,20 @@ import java.util.concurrent.CompletableFuture;
  * predicts it, and requires that no greater number exists. If there is one, it tries the number after that. Only with
  * concurrent writes can the number differ from the index.
  *
- * @param kv the store
+ * @param permissions executes transactions for the caller
  * @param state numbers of other requests of this member
  * @param directory the directory
  * @param content file or directory
  * @param ownLease lease of its TTL; 0 for none
  * @param nowMillis current time, for the TTL of a directory
  */
-record CreateInOrder(Kv kv, KeySpaceState state, NodePath directory, Content content, long ownLease, long nowMillis) {
+record CreateInOrder(
+        Permissions permissions,
+        KeySpaceState state,
+        NodePath directory,
+        Content content,
+        long ownLease,
+        long nowMillis) {
     /** Name that is greater than all numbers below 10¹². */
     private static final String END = "00000001";
 
@@ -39,7 +44,10 @@ record CreateInOrder(Kv kv, KeySpaceState state, NodePath directory, Content con
 
     CompletableFuture<KeyEvent> run() {
         int before = state.pendingInOrder.getAndIncrement();
-        return kv.range(Place.revisionOnly())
+        return permissions
+                .caller()
+                .kv()
+                .range(Place.revisionOnly())
                 .thenCompose(now -> {
                     long first = Math.max(now.header().revision(), state.lastInOrder.get()) + 1 + before;
                     return attempt(first, Surroundings.expected(path(first)), 0);
@@ -53,7 +61,7 @@ record CreateInOrder(Kv kv, KeySpaceState state, NodePath directory, Content con
 
     private CompletableFuture<KeyEvent> attempt(long number, Surroundings above, int attempt) {
         Create create = new Create(path(number), content, ownLease, nowMillis);
-        return kv.txn(request(create, above)).thenCompose(done -> {
+        return permissions.execute(request(create, above)).thenCompose(done -> {
             KeyEvent event = create.result(done, above);
             if (event != null) {
                 if (number > event.index()) {
@@ -71,7 +79,7 @@ record CreateInOrder(Kv kv, KeySpaceState state, NodePath directory, Content con
                 long next = state.lastRetry.accumulateAndGet(last, (previous, found) -> Math.max(previous, found) + 1);
                 return attempt(next, above, attempt + 1);
             }
-            return Place.read(kv, path(number), true).thenCompose(place -> {
+            return Place.read(permissions.caller().kv(), path(number), true).thenCompose(place -> {
                 place.requireDirectoriesAbove();
                 return attempt(number, Surroundings.of(place.above()), attempt + 1);
             });

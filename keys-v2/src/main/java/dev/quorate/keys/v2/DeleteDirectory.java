@@ -37,10 +37,12 @@ record DeleteDirectory(Level known, boolean recursive) implements Write {
             conditions.add(Txns.empty(path().filesBelow()));
             conditions.add(Txns.empty(path().metadataBelow()));
         }
-        List<RequestOp> delete = List.of(
-                DeleteRangeRequest.of(path().filesBelow()),
-                DeleteRangeRequest.of(path().metadata()),
-                JournalEntry.put(Action.DELETE, path(), true));
+        List<RequestOp> delete = new ArrayList<>();
+        if (recursive) {
+            delete.add(DeleteRangeRequest.of(path().filesBelow()));
+        }
+        delete.add(DeleteRangeRequest.of(path().metadata()));
+        delete.add(JournalEntry.put(Action.DELETE, path(), true));
         return Txns.when(conditions, Txns.concat(delete, above.parents()), List.of());
     }
 

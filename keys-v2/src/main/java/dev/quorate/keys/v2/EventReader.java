@@ -134,9 +134,10 @@ final class EventReader {
                                 revision));
                     }
                     Node after = Nodes.directory(path, marker, action == Action.UPDATE ? created : revision, List.of());
+                    KeyValue file = scope.withFile() || !path.equals(scope.path()) ? read.get(2) : null;
                     Node before = action == Action.UPDATE
                             ? Nodes.directory(path, previous, created, List.of())
-                            : read.get(2) == null ? null : Nodes.file(read.get(2), 0);
+                            : file == null ? null : Nodes.file(file, 0);
                     return Optional.of(new KeyEvent(action, after.changedAt(revision), before, revision));
                 });
     }

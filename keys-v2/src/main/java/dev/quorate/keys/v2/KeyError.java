@@ -20,6 +20,8 @@ public enum KeyError {
     ROOT_IS_READ_ONLY(107, "Root is read only"),
     /** The directory has children. */
     DIRECTORY_NOT_EMPTY(108, "Directory not empty"),
+    /** The path or the listing is too large. etcd has no such limits, so the code is that of a bad parameter. */
+    BEYOND_LIMIT(209, "Invalid field"),
     /** The requested events are compacted. */
     HISTORY_CLEARED(401, "The event in requested index is outdated and cleared");
 

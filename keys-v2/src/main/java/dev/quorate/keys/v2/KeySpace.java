@@ -4,14 +4,16 @@ package dev.quorate.keys.v2;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.inbound.Services;
-import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.TxnRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -30,41 +32,51 @@ import org.jspecify.annotations.Nullable;
 public final class KeySpace {
     private static final int ATTEMPTS_MAX = 100;
 
+    private final Delegate caller;
     private final Kv kv;
-    private final Watches watches;
     private final NodeLeases leases;
     private final KeySpaceState state;
     private final Permissions permissions;
+    private final ListingMemory memory;
 
     /**
-     * Creates the key space with all permissions of some services.
+     * Creates the key space of a caller. Its methods also fail with the errors of authentication, such as
+     * {@code PERMISSION_DENIED}.
      *
-     * @param services services of the member
+     * @param caller the store, for the caller
      * @param state state that all key spaces of the member share
      */
-    public KeySpace(Services services, KeySpaceState state) {
-        this(services, state, Permissions.ALL);
-    }
-
-    private KeySpace(Services services, KeySpaceState state, Permissions permissions) {
-        this.kv = services.kv();
-        this.watches = services.watches();
-        this.leases = new NodeLeases(services.leases(), state.wallMillis(), state.leaseCounter);
+    public KeySpace(Delegate caller, KeySpaceState state) {
+        this.caller = caller;
+        this.kv = caller.kv();
+        this.leases = new NodeLeases(caller.leases(), state.wallMillis(), state.leaseCounter);
         this.state = state;
-        this.permissions = permissions;
+        this.permissions = new Permissions(caller);
+        this.memory = new ListingMemory(state.listedBytes, state.listedBytesMax);
     }
 
-    /**
-     * Creates the key space for a user. A file needs the permission for its key, and a directory that for all keys
-     * below.
-     *
-     * @param services services of the member with all permissions
-     * @param user services of the user
-     * @param state state that all key spaces of the member share
-     * @return the key space. Its methods also fail with {@code PERMISSION_DENIED}
-     */
-    public static KeySpace ofUser(Services services, Services user, KeySpaceState state) {
-        return new KeySpace(services, state, new Permissions(user.kv()));
+    /** Fails unless the caller is a valid user or needs none. */
+    public CompletableFuture<?> requireUser() {
+        return caller.require(Txns.when(List.of(), List.of(), List.of()), false);
+    }
+
+    /** Releases the memory that listings have reserved. The transport calls this once it has sent the response. */
+    public void release() {
+        memory.release();
+    }
+
+    /** Executes a request unless its path is beyond the limits. */
+    private <T> CompletableFuture<T> at(String path, Function<NodePath, CompletableFuture<T>> request) {
+        if (NodePath.isWithinLimits(path)) {
+            return request.apply(NodePath.of(path));
+        }
+        String reason = "the path has more than " + NodePath.PARTS_MAX + " parts, or its directories are too long";
+        return CompletableFuture.failedFuture(new KeyException(KeyError.BEYOND_LIMIT, reason, 0));
+    }
+
+    /** Executes a request that changes a node, which must not be the root. */
+    private CompletableFuture<KeyEvent> change(String path, Function<NodePath, CompletableFuture<KeyEvent>> request) {
+        return at(path, node -> node.isRoot() ? rootIsReadOnly() : request.apply(node));
     }
 
     /**
@@ -76,12 +88,25 @@ public final class KeySpace {
      * @return the node. Fails with {@code KEY_NOT_FOUND}, or {@code NOT_A_DIRECTORY} if a part of the path is a file
      */
     public CompletableFuture<KeyEvent> get(String path, boolean recursive, boolean linearizable) {
-        NodePath node = NodePath.of(path);
-        CompletableFuture<KeyEvent> read = read(node, recursive, linearizable);
-        return read.handle((event, failure) ->
-                        event != null && event.node().directory() ? node.filesBelow() : KeyRange.single(node.file()))
-                .thenCompose(permissions::requireRead)
-                .thenCompose(permitted -> read);
+        return at(path, node -> {
+            KeyRange file = KeyRange.single(node.file());
+            KeyRange either = permissions.mayRead(node.filesBelow()) ? node.filesBelow() : file;
+            return permissions.requireRead(either, linearizable).thenCompose(permitted -> {
+                CompletableFuture<KeyEvent> read = read(node, recursive, linearizable);
+                // Checked after the read, so that it shows no key that was written after a permission was revoked.
+                return read.handle((event, failure) -> isListing(event, failure) ? node.filesBelow() : file)
+                        .thenCompose(shown -> permissions.requireRead(shown, false))
+                        .thenCompose(stillPermitted -> read);
+            });
+        });
+    }
+
+    private static boolean isListing(@Nullable KeyEvent event, @Nullable Throwable failure) {
+        return event != null
+                ? event.node().directory()
+                : failure != null
+                        && EtcdException.causeOf(failure) instanceof KeyException known
+                        && known.error() == KeyError.BEYOND_LIMIT;
     }
 
     private CompletableFuture<KeyEvent> read(NodePath node, boolean recursive, boolean linearizable) {
@@ -115,8 +140,10 @@ public final class KeySpace {
         if (!node.isDirectory()) {
             throw place.notFound();
         }
-        return new Listing(kv, leases, node.path(), recursive)
-                .read(place.revision())
+        return permissions
+                .requireRead(node.path().filesBelow(), false)
+                .thenCompose(
+                        permitted -> new Listing(caller, leases, memory, node.path(), recursive).read(place.revision()))
                 .thenApply(children -> new KeyEvent(
                         Action.GET,
                         Nodes.directory(node.path(), node.marker(), node.directoryIndex(), children),
@@ -132,17 +159,13 @@ public final class KeySpace {
      * @return the change. Fails with {@code NOT_A_FILE} if the path is a directory
      */
     public CompletableFuture<KeyEvent> set(String path, Content content) {
-        NodePath node = NodePath.of(path);
-        if (node.isRoot()) {
-            return rootIsReadOnly();
-        }
-        return withLease(
-                KeyRange.single(node.file()),
-                content,
-                lease -> execute(
-                        content.directory()
+        return change(
+                path,
+                node -> store(
+                        content,
+                        lease -> content.directory()
                                 ? new MakeDirectory(node, content, lease, leases.nowMillis())
-                                : new SetFile(node, content, lease)));
+                                : new SetFile(node, content, lease, false)));
     }
 
     /**
@@ -153,13 +176,7 @@ public final class KeySpace {
      * @return the change. Fails with {@code KEY_EXISTS} if there is a node
      */
     public CompletableFuture<KeyEvent> create(String path, Content content) {
-        NodePath node = NodePath.of(path);
-        return node.isRoot()
-                ? rootIsReadOnly()
-                : withLease(
-                        KeyRange.single(node.file()),
-                        content,
-                        lease -> execute(new Create(node, content, lease, leases.nowMillis())));
+        return change(path, node -> store(content, lease -> new Create(node, content, lease, leases.nowMillis())));
     }
 
     /**
@@ -171,11 +188,14 @@ public final class KeySpace {
      * @return the change
      */
     public CompletableFuture<KeyEvent> createInOrder(String directory, Content content) {
-        NodePath above = NodePath.of(directory);
-        return withLease(
-                above.filesBelow(),
-                content,
-                lease -> new CreateInOrder(kv, state, above, content, lease, leases.nowMillis()).run());
+        return at(directory, above -> {
+            // The name is not known yet, so it can be any.
+            TxnRequest anyChild = Txns.when(List.of(), List.of(DeleteRangeRequest.of(above.filesBelow())), List.of());
+            return withLease(
+                    anyChild,
+                    content,
+                    lease -> new CreateInOrder(permissions, state, above, content, lease, leases.nowMillis()).run());
+        });
     }
 
     /**
@@ -186,28 +206,26 @@ public final class KeySpace {
      * @return the change. Fails with {@code KEY_NOT_FOUND}, or with {@code NOT_A_FILE} if a directory would get a value
      */
     public CompletableFuture<KeyEvent> update(String path, Content content) {
-        NodePath node = NodePath.of(path);
-        if (node.isRoot()) {
-            return rootIsReadOnly();
-        }
-        if (!content.value().isEmpty()) {
-            return updateFile(node, content);
-        }
-        return Place.read(kv, node, true).thenCompose(place -> {
-            if (place.node().file() == null && place.node().isDirectory()) {
-                return permissions
-                        .requireWrite(KeyRange.single(node.file()))
-                        .thenCompose(granted -> updateDirectory(place, content.ttlSeconds()));
+        return change(path, node -> {
+            if (!content.value().isEmpty()) {
+                return updateFile(node, content);
             }
-            return updateFile(node, content);
+            // A directory needs the permissions of a file too.
+            Write file = new ReplaceFile(node, content, Condition.NONE, Action.UPDATE, 0);
+            return permissions
+                    .require(firstAttempt(file))
+                    .thenCompose(permitted -> Place.read(kv, node, true))
+                    .thenCompose(place ->
+                            place.node().file() == null && place.node().isDirectory()
+                                    ? permissions
+                                            .require(firstAttempt(place))
+                                            .thenCompose(permitted -> updateDirectory(place, content.ttlSeconds()))
+                                    : updateFile(node, content));
         });
     }
 
     private CompletableFuture<KeyEvent> updateFile(NodePath path, Content content) {
-        return withLease(
-                KeyRange.single(path.file()),
-                content,
-                lease -> execute(new ReplaceFile(path, content, Condition.NONE, Action.UPDATE, lease)));
+        return store(content, lease -> new ReplaceFile(path, content, Condition.NONE, Action.UPDATE, lease));
     }
 
     /**
@@ -239,7 +257,7 @@ public final class KeySpace {
     private CompletableFuture<KeyEvent> updateDirectory(
             Place place, @Nullable Long ttlSeconds, Bytes value, long ownLease, long lease) {
         Level known = place.node();
-        LeaseMove move = new LeaseMove(kv, known.path(), known.directoryLease(), lease);
+        LeaseMove move = new LeaseMove(caller, known.path(), known.directoryLease(), lease);
         return move.next()
                 .thenCompose(first -> updateDirectory(
                                 place, ttlSeconds, new UpdateDirectory(known, value, ownLease, lease, first))
@@ -250,7 +268,7 @@ public final class KeySpace {
     private CompletableFuture<KeyEvent> updateDirectory(
             Place place, @Nullable Long ttlSeconds, UpdateDirectory update) {
         Surroundings above = Surroundings.of(place.above());
-        return kv.txn(update.request(above)).thenCompose(done -> {
+        return permissions.execute(update.request(above)).thenCompose(done -> {
             KeyEvent event = update.result(done);
             return event != null
                     ? CompletableFuture.completedFuture(event)
@@ -267,13 +285,10 @@ public final class KeySpace {
      * @return the change. Fails with {@code COMPARE_FAILED}, {@code KEY_NOT_FOUND} or {@code NOT_A_FILE}
      */
     public CompletableFuture<KeyEvent> compareAndSwap(String path, Condition condition, Content content) {
-        NodePath node = NodePath.of(path);
-        return node.isRoot()
-                ? rootIsReadOnly()
-                : withLease(
-                        KeyRange.single(node.file()),
-                        content,
-                        lease -> execute(new ReplaceFile(node, content, condition, Action.COMPARE_AND_SWAP, lease)));
+        return change(
+                path,
+                node -> store(
+                        content, lease -> new ReplaceFile(node, content, condition, Action.COMPARE_AND_SWAP, lease)));
     }
 
     /**
@@ -285,16 +300,20 @@ public final class KeySpace {
      * @return the change. Fails with {@code KEY_NOT_FOUND}, {@code NOT_A_FILE} or {@code DIRECTORY_NOT_EMPTY}
      */
     public CompletableFuture<KeyEvent> delete(String path, boolean directory, boolean recursive) {
-        NodePath node = NodePath.of(path);
         DeleteFile.Directories directories = recursive
                 ? DeleteFile.Directories.DELETE_ALL
                 : directory ? DeleteFile.Directories.DELETE_EMPTY : DeleteFile.Directories.KEEP;
-        return node.isRoot()
-                ? rootIsReadOnly()
-                : permissions
-                        .requireWrite(recursive ? node.filesBelow() : KeyRange.single(node.file()))
-                        .thenCompose(
-                                granted -> execute(new DeleteFile(node, Condition.NONE, Action.DELETE, directories)));
+        return change(path, node -> {
+            Write file = new DeleteFile(node, Condition.NONE, Action.DELETE, directories);
+            if (!recursive || permissions.permits(firstAttempt(file))) {
+                return execute(file, false);
+            }
+            // The user may not delete a file with this path, but perhaps a directory.
+            return permissions
+                    .require(firstAttempt(new DeleteDirectory(new Level(node, null, null, null), true)))
+                    .thenCompose(permitted -> retry(file, 0))
+                    .thenApply(event -> permissions.visiblePart(event, false));
+        });
     }
 
     /**
@@ -305,11 +324,11 @@ public final class KeySpace {
      * @return the change. Fails with {@code COMPARE_FAILED}, {@code KEY_NOT_FOUND} or {@code NOT_A_FILE}
      */
     public CompletableFuture<KeyEvent> compareAndDelete(String path, Condition condition) {
-        NodePath node = NodePath.of(path);
-        return permissions
-                .requireWrite(KeyRange.single(node.file()))
-                .thenCompose(granted -> execute(
-                        new DeleteFile(node, condition, Action.COMPARE_AND_DELETE, DeleteFile.Directories.KEEP)));
+        return at(
+                path,
+                node -> execute(
+                        new DeleteFile(node, condition, Action.COMPARE_AND_DELETE, DeleteFile.Directories.KEEP),
+                        false));
     }
 
     /**
@@ -322,11 +341,16 @@ public final class KeySpace {
      *     compacted
      */
     public CompletableFuture<NodeWatch> watch(String path, boolean recursive, long fromIndex) {
-        NodePath node = NodePath.of(path);
-        return permissions
-                .requireRead(recursive ? node.filesBelow() : KeyRange.single(node.file()))
-                .thenCompose(granted ->
-                        NodeWatch.open(kv, watches, leases, new NodeWatch.Scope(node, recursive), fromIndex));
+        return at(path, node -> {
+            KeyRange file = KeyRange.single(node.file());
+            return permissions
+                    .requireRead(recursive ? node.filesBelow() : file, false)
+                    .thenCompose(permitted -> {
+                        NodeWatch.Scope scope =
+                                new NodeWatch.Scope(node, recursive, !recursive || permissions.mayRead(file));
+                        return NodeWatch.open(caller, leases, scope, fromIndex);
+                    });
+        });
     }
 
     private <T> CompletableFuture<T> rootIsReadOnly() {
@@ -335,39 +359,82 @@ public final class KeySpace {
         });
     }
 
+    private static TxnRequest firstAttempt(Write write) {
+        return write.request(Surroundings.expected(write.path()));
+    }
+
+    /** Returns an update of a directory, to check its permissions before its lease is renewed or granted. */
+    private static TxnRequest firstAttempt(Place directory) {
+        return new UpdateDirectory(directory.node(), Bytes.EMPTY, 0, 0, List.of())
+                .request(Surroundings.of(directory.above()));
+    }
+
+    /** Executes a write that gets the lease of its TTL, or 0. */
+    private CompletableFuture<KeyEvent> store(Content content, LongFunction<Write> write) {
+        if (content.ttlSeconds() == null) {
+            return execute(write.apply(0), content.refresh());
+        }
+        long anyLease = 1;
+        return withLease(
+                firstAttempt(write.apply(anyLease)), content, lease -> execute(write.apply(lease), content.refresh()));
+    }
+
     /** Checks permissions, grants a lease if the content has a TTL, and revokes it if nothing was stored. */
     private CompletableFuture<KeyEvent> withLease(
-            KeyRange changed, Content content, LongFunction<CompletableFuture<KeyEvent>> write) {
+            TxnRequest expected, Content content, LongFunction<CompletableFuture<KeyEvent>> write) {
         Long ttl = content.ttlSeconds();
-        CompletableFuture<?> permitted = permissions.requireWrite(changed);
+        CompletableFuture<?> permitted = permissions.require(expected);
         if (ttl == null) {
             return permitted.thenCompose(granted -> write.apply(0));
         }
         return permitted
                 .thenCompose(granted -> leases.grant(ttl, content.directory()))
                 .thenCompose(lease -> write.apply(lease).whenComplete((event, failure) -> {
-                    boolean unused = failure != null && EtcdException.causeOf(failure) instanceof KeyException;
+                    boolean unused = failure != null && isRefusal(EtcdException.causeOf(failure));
                     if (unused || ttl == 0) {
                         leases.revoke(lease);
                     }
                 }));
     }
 
-    private CompletableFuture<KeyEvent> execute(Write write) {
-        return execute(write, Surroundings.expected(write.path()), 0);
+    /** Returns whether a failure proves that nothing was stored. */
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof KeyException
+                || (cause instanceof EtcdException known
+                        && (known.code() == StatusCode.INVALID_ARGUMENT || known.is(EtcdError.PERMISSION_DENIED)));
+    }
+
+    private CompletableFuture<KeyEvent> execute(Write write, boolean refresh) {
+        return execute(write, Surroundings.expected(write.path()), 0)
+                .thenApply(event -> permissions.visiblePart(event, refresh));
     }
 
     private CompletableFuture<KeyEvent> execute(Write write, Surroundings above, int attempt) {
-        return kv.txn(write.request(above)).thenCompose(done -> {
+        return permissions.execute(write.request(above)).thenCompose(done -> {
             KeyEvent event = write.result(done, above);
             if (event != null) {
                 return CompletableFuture.completedFuture(event);
             }
-            if (attempt == ATTEMPTS_MAX) {
-                return CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+            return attempt == ATTEMPTS_MAX
+                    ? CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception())
+                    : retry(write, attempt + 1);
+        });
+    }
+
+    /** Reads the path, and executes the write that suits its state. */
+    private CompletableFuture<KeyEvent> retry(Write write, int attempt) {
+        return Place.read(kv, write.path(), true).thenCompose(place -> {
+            Write next;
+            try {
+                next = write.next(place);
+            } catch (KeyException e) { // a failed comparison shows the value, and permissions may have changed
+                return e.error() != KeyError.COMPARE_FAILED
+                        ? CompletableFuture.failedFuture(e)
+                        : permissions
+                                .requireRead(KeyRange.single(write.path().file()), false)
+                                .thenCompose(permitted -> CompletableFuture.failedFuture(e));
             }
-            return Place.read(kv, write.path(), true)
-                    .thenCompose(place -> execute(write.next(place), Surroundings.of(place.above()), attempt + 1));
+            return execute(next, Surroundings.of(place.above()), attempt);
         });
     }
 }

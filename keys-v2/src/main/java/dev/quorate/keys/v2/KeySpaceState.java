@@ -9,7 +9,14 @@ import org.apiguardian.api.API;
 /** Counters and clock that all {@link KeySpace} objects of a member share. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class KeySpaceState {
+    /** Fraction of the heap that all listings may take. */
+    private static final int HEAP_PART = 8;
+
     private final LongSupplier wallMillis;
+    /** Memory of the listings that are being read or sent. */
+    final AtomicLong listedBytes = new AtomicLong();
+
+    final long listedBytesMax;
     final AtomicInteger leaseCounter = new AtomicInteger();
 
     /** Number of pending {@link CreateInOrder} requests, each of which will take a revision. */
@@ -27,7 +34,12 @@ public final class KeySpaceState {
      * @param wallMillis returns the time in milliseconds since 1970-01-01 UTC
      */
     public KeySpaceState(LongSupplier wallMillis) {
+        this(wallMillis, Runtime.getRuntime().maxMemory() / HEAP_PART);
+    }
+
+    KeySpaceState(LongSupplier wallMillis, long listedBytesMax) {
         this.wallMillis = wallMillis;
+        this.listedBytesMax = listedBytesMax;
     }
 
     /**

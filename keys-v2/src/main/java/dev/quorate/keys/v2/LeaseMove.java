@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
-import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
  * which etcd does not do. The first nodes are moved in the transaction that changes the directory, the remaining ones
  * afterwards.
  *
- * @param kv the store
+ * @param store the store. The remaining nodes complete a permitted change, so they need no permission
  * @param directory the directory
  * @param from old lease
  * @param to new lease
  */
-record LeaseMove(Kv kv, NodePath directory, long from, long to) {
+record LeaseMove(Delegate store, NodePath directory, long from, long to) {
     /** Keys per transaction, which may have 128 operations. */
     private static final int BATCH = 100;
 
@@ -35,7 +35,7 @@ record LeaseMove(Kv kv, NodePath directory, long from, long to) {
     }
 
     private CompletableFuture<Void> collect(KeyRange range, List<KeyValue> attached) {
-        return new Pages(kv, range, 0, page -> {
+        return new Pages(store, range, 0, page -> {
                     page.stream()
                             .filter(key -> key.lease() == from && attached.size() < BATCH)
                             .forEach(attached::add);
@@ -52,7 +52,7 @@ record LeaseMove(Kv kv, NodePath directory, long from, long to) {
             }
             List<RequestOp> moves =
                     Txns.concat(moves(keys, to), List.of(JournalEntry.ofFile(Action.UPDATE, directory, true)));
-            return kv.txn(Txns.when(unchanged(keys), moves, List.of())).thenCompose(moved -> run());
+            return store.kv().txn(Txns.when(unchanged(keys), moves, List.of())).thenCompose(moved -> run());
         });
     }
 

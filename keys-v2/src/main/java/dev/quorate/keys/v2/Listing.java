@@ -3,9 +3,7 @@ package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.LosslessUtf8;
-import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
-import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -19,30 +17,32 @@ import java.util.function.Consumer;
  * of subdirectories. Not thread-safe, but may be passed between threads.
  */
 final class Listing {
-    /** Fraction of the heap that the keys and values of one response may take. */
-    private static final int HEAP_PART = 8;
+    /** Memory of a node apart from its path and value. */
+    private static final int NODE_BYTES = 200;
 
-    private final Kv kv;
+    private final Delegate store;
+    private final ListingMemory memory;
     private final NodeLeases leases;
     private final NodePath directory;
     private final boolean recursive;
     private final Branch root;
     private final List<KeyValue> files = new ArrayList<>();
-    private long bytes;
 
-    Listing(Kv kv, NodeLeases leases, NodePath directory, boolean recursive) {
-        this.kv = kv;
+    Listing(Delegate store, NodeLeases leases, ListingMemory memory, NodePath directory, boolean recursive) {
+        this.store = store;
+        this.memory = memory;
         this.leases = leases;
         this.directory = directory;
         this.recursive = recursive;
-        root = new Branch(directory);
+        root = new Branch(
+                directory, path -> memory.reserve(NODE_BYTES + path.text().length()));
     }
 
     CompletableFuture<List<Node>> read(long revision) {
-        return new Pages(kv, directory.filesBelow(), revision, page -> add(page, 0, this::addFile))
+        return new Pages(store, directory.filesBelow(), revision, page -> add(page, 0, this::addFile))
                 .read()
                 .thenCompose(read -> new Pages(
-                                kv,
+                                store,
                                 directory.metadataBelow(),
                                 revision,
                                 page -> add(page, NodePath.JOURNAL.length(), this::addMetadata))
@@ -53,10 +53,6 @@ final class Listing {
 
     /** Adds a page and returns where to continue. */
     private Bytes add(KeyValues page, int prefixLength, Consumer<KeyValue> addition) {
-        bytes += page.packed().length();
-        if (bytes > Runtime.getRuntime().maxMemory() / HEAP_PART) {
-            throw new EtcdException(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the directory is too large to list");
-        }
         page.forEach(addition);
         if (recursive) {
             return Pages.NEXT;
@@ -86,13 +82,26 @@ final class Listing {
                 return;
             }
         }
-        branch.addFile(parts[parts.length - 1], file);
-        files.add(file);
+        memory.reserve(NODE_BYTES + 2L * path.length() + file.value().length());
+        KeyValue kept = copy(file);
+        branch.addFile(parts[parts.length - 1], kept);
+        files.add(kept);
+    }
+
+    /** Returns a copy that does not keep its page in memory. */
+    private static KeyValue copy(KeyValue key) {
+        return new KeyValue(
+                key.key().compact(),
+                key.createRevision(),
+                key.modRevision(),
+                key.version(),
+                key.value().compact(),
+                key.lease());
     }
 
     private void addMetadata(KeyValue entry) {
         String path = NodePath.pathOfMetadata(LosslessUtf8.decode(entry.key()));
-        if (new NodePath(path).isHiddenFrom(directory)) {
+        if (!NodePath.isWithinLimits(path.replaceFirst("/$", "")) || new NodePath(path).isHiddenFrom(directory)) {
             return;
         }
         String[] parts = parts(path);
@@ -105,7 +114,7 @@ final class Listing {
         }
         String name = parts[parts.length - 1];
         if (path.endsWith("/")) {
-            branch.directory(name).setMarker(entry);
+            branch.directory(name).setMarker(copy(entry));
         } else {
             branch.setReplaced(name, entry.modRevision());
         }

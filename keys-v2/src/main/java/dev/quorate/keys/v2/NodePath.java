@@ -21,6 +21,26 @@ record NodePath(String text) {
     /** Key of the {@link JournalEntry}. */
     static final Bytes JOURNAL = Bytes.utf8(META);
 
+    /** Limits of a path. A request names each directory above the node, so it grows with the sum of their paths. */
+    static final int PARTS_MAX = 128;
+
+    static final int ANCESTOR_CHARS_MAX = 512 << 10;
+
+    /** Returns whether a path is within the limits. Needs no memory. */
+    static boolean isWithinLimits(String path) {
+        int parts = 1;
+        long ancestorChars = 0;
+        for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
+            parts++;
+            ancestorChars += slash;
+        }
+        return parts <= PARTS_MAX && ancestorChars <= ANCESTOR_CHARS_MAX;
+    }
+
+    static boolean isMetadata(Bytes key) {
+        return key.startsWith(JOURNAL);
+    }
+
     /** Parses a path of a request. Resolves dots and repeated slashes as Go's {@code path.Clean} does. */
     static NodePath of(String path) {
         List<String> parts = new ArrayList<>();
@@ -38,7 +58,10 @@ record NodePath(String text) {
 
     /** Returns whether a v3 key is a file that a v2 client can reach. */
     static boolean isFile(String key) {
-        return key.length() > 1 && key.startsWith("/") && of(key).text.equals(key);
+        return key.length() > 1
+                && key.startsWith("/")
+                && isWithinLimits(key)
+                && of(key).text.equals(key);
     }
 
     boolean isRoot() {

@@ -3,8 +3,8 @@ package dev.quorate.keys.v2;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.KeyRange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +28,9 @@ public final class NodeWatch implements AutoCloseable {
      *
      * @param path the watched node
      * @param recursive whether to report the nodes below it
+     * @param withFile whether to report a file with the path itself, which needs a permission of its own
      */
-    record Scope(NodePath path, boolean recursive) {
+    record Scope(NodePath path, boolean recursive, boolean withFile) {
         /** Returns whether a change is reported. The deletion of a directory counts as a change of all nodes in it. */
         boolean includes(Action action, NodePath changed, boolean directory) {
             return changed.equals(path)
@@ -39,17 +40,18 @@ public final class NodeWatch implements AutoCloseable {
 
         private List<KeyRange> ranges() {
             KeyRange file = KeyRange.single(path.file());
-            return recursive
-                    ? List.of(file, path.filesBelow(), path.metadata())
-                    : List.of(file, KeyRange.single(path.marker()));
+            return Txns.concat(
+                    withFile ? List.of(file) : List.of(),
+                    recursive ? List.of(path.filesBelow(), path.metadata()) : List.of(KeyRange.single(path.marker())));
         }
     }
 
-    static CompletableFuture<NodeWatch> open(Kv kv, Watches watches, NodeLeases leases, Scope scope, long fromIndex) {
+    static CompletableFuture<NodeWatch> open(Delegate store, NodeLeases leases, Scope scope, long fromIndex) {
+        Kv kv = store.kv();
         return kv.range(Place.revisionOnly()).thenCompose(now -> {
             long revision = now.header().revision();
             long from = fromIndex == 0 ? revision + 1 : fromIndex;
-            ChangeSearch search = new ChangeSearch(watches, scope.ranges(), from);
+            ChangeSearch search = new ChangeSearch(store.watches(), scope.ranges(), from);
             NodeWatch watch = new NodeWatch(search, new EventReader(kv, leases, scope), revision);
             if (from > revision) {
                 return CompletableFuture.completedFuture(watch);
@@ -81,10 +83,24 @@ public final class NodeWatch implements AutoCloseable {
      * @return the event. Fails with {@code HISTORY_CLEARED} if it is compacted. Never completes after {@link #close}
      */
     public CompletableFuture<KeyEvent> next() {
-        return search.next()
-                .thenCompose(reader::read)
-                .thenCompose(
-                        event -> event.map(CompletableFuture::completedFuture).orElseGet(this::next));
+        CompletableFuture<KeyEvent> result = new CompletableFuture<>();
+        find(result);
+        return result;
+    }
+
+    /** Skips changes that are not reported. Neither memory nor stack grow with their number. */
+    private void find(CompletableFuture<KeyEvent> result) {
+        while (!result.isDone()) {
+            CompletableFuture<?> step = search.next()
+                    .thenCompose(reader::read)
+                    .handle((event, failure) -> failure != null
+                            ? result.completeExceptionally(failure)
+                            : event.isPresent() && result.complete(event.get()));
+            if (!step.isDone()) {
+                step.thenRun(() -> find(result));
+                return;
+            }
+        }
     }
 
     @Override

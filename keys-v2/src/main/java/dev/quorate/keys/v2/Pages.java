@@ -2,7 +2,7 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RangeRequest;
@@ -20,8 +20,9 @@ final class Pages {
     static final Bytes END = KeyRange.FROM_KEY;
 
     private static final int KEYS = 500;
+    private static final int BYTES = 1 << 20;
 
-    private final Kv kv;
+    private final Delegate store;
     private final Bytes end;
     private final long revision;
     private final Function<KeyValues, Bytes> consumer;
@@ -31,13 +32,13 @@ final class Pages {
     /**
      * Creates a reader.
      *
-     * @param kv the store
+     * @param store the store
      * @param range keys to read; not a single key
      * @param revision revision to read at; 0 for the current one of each page
      * @param consumer receives each page, and returns the key to continue from, {@link #NEXT} or {@link #END}
      */
-    Pages(Kv kv, KeyRange range, long revision, Function<KeyValues, Bytes> consumer) {
-        this.kv = kv;
+    Pages(Delegate store, KeyRange range, long revision, Function<KeyValues, Bytes> consumer) {
+        this.store = store;
         this.start = range.key();
         this.end = range.end();
         this.revision = revision;
@@ -46,11 +47,13 @@ final class Pages {
 
     CompletableFuture<Void> read() {
         while (!result.isDone()) { // a recursion over pages that are read at once could exhaust the stack
-            CompletableFuture<RangeResponse> page = kv.range(RangeRequest.builder(new KeyRange(start, end))
-                    .revision(revision)
-                    .limit(KEYS)
-                    .serializable(revision != 0)
-                    .build());
+            CompletableFuture<RangeResponse> page = store.page(
+                    RangeRequest.builder(new KeyRange(start, end))
+                            .revision(revision)
+                            .limit(KEYS)
+                            .serializable(revision != 0)
+                            .build(),
+                    BYTES);
             if (!page.isDone()) {
                 page.whenComplete((response, failure) -> {
                     accept(response, failure);

@@ -2,15 +2,13 @@
 package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,21 +17,24 @@ import org.jspecify.annotations.Nullable;
  * @param path the file
  * @param content its content
  * @param ownLease lease of its TTL; 0 for none
+ * @param besideDirectory whether a v3 client has stored both this file and keys below its path
  */
-record SetFile(NodePath path, Content content, long ownLease) implements Write {
+record SetFile(NodePath path, Content content, long ownLease, boolean besideDirectory) implements Write {
     @Override
     public TxnRequest request(Surroundings above) {
         long lease = ownLease == 0 ? above.lease() : ownLease;
-        List<RequestOp> replace = new ArrayList<>();
-        replace.add(Txns.put(path.replacement(), Bytes.EMPTY, lease));
-        if (content.refresh()) {
-            replace.add(Txns.touch(path.file(), lease));
-            replace.add(JournalEntry.ofFile(Action.SET, path, true));
-            return Txns.when(Txns.concat(above.conditions(), List.of(Txns.exists(path.file()))), replace, List.of());
-        }
-        PutRequest put = Txns.put(path.file(), content.value(), lease);
-        replace.add(put);
-        return Txns.replaceOrCreate(path, above, replace, List.of(put));
+        // The value occurs once, because each occurrence counts for the size limit of a request.
+        RequestOp prepare = Txns.when(
+                List.of(Txns.exists(path.file())),
+                List.of(Txns.put(path.replacement(), Bytes.EMPTY, lease)),
+                above.parents());
+        List<RequestOp> store = content.refresh()
+                ? List.of(prepare, Txns.touch(path.file(), lease), JournalEntry.ofFile(Action.SET, path, true))
+                : List.of(prepare, Txns.put(path.file(), content.value(), lease));
+        List<Compare> storable = content.refresh() || besideDirectory
+                ? List.of(Txns.exists(path.file()))
+                : List.of(Txns.missing(path.marker()), Txns.empty(path.filesBelow()));
+        return Txns.when(Txns.concat(above.conditions(), storable), store, List.of());
     }
 
     @Override
@@ -42,24 +43,19 @@ record SetFile(NodePath path, Content content, long ownLease) implements Write {
             return null;
         }
         long revision = response.header().revision();
-        TxnResponse stored = content.refresh()
-                ? response
-                : (TxnResponse) response.responses().get(0);
-        if (stored.succeeded()) {
-            KeyValue replaced = ((PutResponse) stored.responses().get(0)).prevKv();
-            KeyValue previous =
-                    Objects.requireNonNull(((PutResponse) stored.responses().get(1)).prevKv());
-            Bytes value = content.refresh() ? previous.value() : content.value();
+        KeyValue previous = ((PutResponse) response.responses().get(1)).prevKv();
+        if (previous == null) {
             return new KeyEvent(
-                    Action.SET,
-                    Nodes.written(path, value, ownLease, revision, revision),
-                    Nodes.file(previous, replaced == null ? 0 : replaced.modRevision()),
-                    revision);
+                    Action.SET, Nodes.written(path, content.value(), ownLease, revision, revision), null, revision);
         }
-        return ((TxnResponse) stored.responses().get(0)).succeeded()
-                ? new KeyEvent(
-                        Action.SET, Nodes.written(path, content.value(), ownLease, revision, revision), null, revision)
-                : null;
+        TxnResponse prepared = (TxnResponse) response.responses().get(0);
+        KeyValue replaced = ((PutResponse) prepared.responses().get(0)).prevKv();
+        Bytes value = content.refresh() ? previous.value() : content.value();
+        return new KeyEvent(
+                Action.SET,
+                Nodes.written(path, value, ownLease, revision, revision),
+                Nodes.file(previous, replaced == null ? 0 : replaced.modRevision()),
+                revision);
     }
 
     @Override
@@ -73,6 +69,6 @@ record SetFile(NodePath path, Content content, long ownLease) implements Write {
                 throw place.notFound();
             }
         }
-        return this;
+        return new SetFile(path, content, ownLease, place.node().isDirectory());
     }
 }

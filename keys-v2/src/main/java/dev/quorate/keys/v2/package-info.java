@@ -5,8 +5,8 @@
  *
  * <p>Starting point: {@link dev.quorate.keys.v2.KeySpace}.
  *
- * <p>It only uses the public services for keys, watches and leases. Each write is one transaction, so there is no state
- * outside the store. Metadata that v3 keys cannot express is stored in keys that start with {@code _v2}:
+ * <p>It uses keys, watches and leases through the delegate of its caller. Each write is one transaction, so there is no
+ * state outside the store. Metadata that v3 keys cannot express is stored in keys that start with {@code _v2}:
  *
  * <pre>
  * /a/b      value of the file

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
@@ -22,15 +24,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * The rules of the key space that concern v3 clients, concurrency and watches. V2ApiIT compares the remaining ones with
  * etcd.
  */
+@Timeout(120)
 class KeySpaceTest {
     private final EmbeddedMember member = EmbeddedMember.inMemory().start();
     private final AtomicLong clock = new AtomicLong(1_700_000_000_000L);
-    private final KeySpace keys = new KeySpace(member.services(), new KeySpaceState(clock::get));
+    private final Delegate store = ((Delegate.Source) member.services()).delegateOf(Caller.TRUSTED);
+    private final KeySpace keys = new KeySpace(store, new KeySpaceState(clock::get));
 
     @AfterEach
     void stop() {
@@ -325,6 +330,101 @@ class KeySpaceTest {
                 assertThat(event.node().key()).isEqualTo("/w/" + i);
                 assertThat(event.node().modifiedIndex()).isEqualTo(first + i);
             }
+        }
+    }
+
+    @Test
+    void refusesPathsBeyondTheLimits() {
+        for (String path : List.of("/a".repeat(20_000), "/" + "a".repeat(500_000) + "/b".repeat(30))) {
+            assertFails(keys.get(path, false, false), KeyError.BEYOND_LIMIT);
+            assertFails(keys.set(path, text("")), KeyError.BEYOND_LIMIT);
+            assertFails(keys.createInOrder(path, text("")), KeyError.BEYOND_LIMIT);
+            assertFails(keys.watch(path, true, 0), KeyError.BEYOND_LIMIT);
+        }
+        String deepest = "/a".repeat(42);
+        keys.set(deepest, text("1")).join();
+        assertThat(keys.set(deepest, text("2")).join().prevNode()).isNotNull();
+    }
+
+    @Test
+    void hidesKeysBeyondTheLimitsFromListings() {
+        put("/b".repeat(5000), "");
+        put("_v2" + "/c".repeat(5000) + "/", "");
+        put("/d", "");
+
+        assertThat(tree(get("/"))).containsExactly("/d");
+    }
+
+    @Test
+    void endsPagesAtTheirSize() {
+        for (int i = 0; i < 8; i++) {
+            put("/big/" + i, "x".repeat(600_000));
+        }
+        List<Integer> sizes = new ArrayList<>();
+        new Pages(store, NodePath.of("/big").filesBelow(), 0, page -> {
+                    sizes.add(page.size());
+                    return Pages.NEXT;
+                })
+                .read()
+                .join();
+
+        assertThat(sizes).allMatch(size -> size <= 2);
+        assertThat(sizes.stream().mapToInt(size -> size).sum()).isEqualTo(8);
+    }
+
+    @Test
+    void sharesOneLimitBetweenListings() {
+        KeySpaceState state = new KeySpaceState(clock::get, 1_000_000);
+        put("/a/x", "x".repeat(600_000));
+        put("/b/x", "x".repeat(600_000));
+        KeySpace first = new KeySpace(store, state);
+        KeySpace second = new KeySpace(store, state);
+
+        assertFails(first.get("/", true, false), KeyError.BEYOND_LIMIT);
+        first.release();
+        first.get("/a", true, false).join();
+        assertThatThrownBy(second.get("/b", true, false)::join).hasMessageContaining("too many requests");
+        assertThat(new KeySpace(store, state)
+                        .get("/", false, false)
+                        .join()
+                        .node()
+                        .nodes())
+                .hasSize(2);
+        first.release();
+        second.release();
+        assertThat(second.get("/b", true, false).join().node().nodes()).hasSize(1);
+    }
+
+    @Test
+    void countsValueOnceForTheSizeOfARequest() {
+        Content large = text("x".repeat(1_500_000));
+        keys.set("/large", large).join();
+
+        assertThat(keys.set("/large", large).join().node().value()).isEqualTo(large.value());
+    }
+
+    @Test
+    void replacesFileThatHasKeysBelowIt() {
+        put("/a", "old");
+        put("/a/b", "below");
+
+        assertThat(valueOf(Objects.requireNonNull(
+                        keys.set("/a", text("new")).join().prevNode())))
+                .isEqualTo(Bytes.utf8("old"));
+    }
+
+    @Test
+    void skipsAnyNumberOfHiddenChanges() {
+        long first = keys.set("/w/_hidden", text("")).join().index();
+        List<CompletableFuture<?>> puts = new ArrayList<>();
+        for (int i = 0; i < 3000; i++) {
+            puts.add(member.kv().put(PutRequest.of(Bytes.utf8("/w/_hidden"), Bytes.EMPTY)));
+        }
+        puts.forEach(CompletableFuture::join);
+        put("/w/shown", "");
+
+        try (NodeWatch watch = keys.watch("/w", true, first).join()) {
+            assertThat(watch.next().join().node().key()).isEqualTo("/w/shown");
         }
     }
 

@@ -38,7 +38,7 @@ final class EventBody implements Body {
                     if (event.action() == Action.EXPIRE) {
                         stats.countExpiration();
                     }
-                    return Bytes.utf8(EventJson.of(event, true, wallMillis.getAsLong()));
+                    return new EventJson(event, true, wallMillis.getAsLong()).next();
                 })
                 .exceptionally(failure -> Bytes.EMPTY);
     }

@@ -1,39 +1,79 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.v2;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.keys.v2.KeyEvent;
 import dev.quorate.keys.v2.Node;
 import dev.quorate.transport.http.route.Json;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Writes events as etcd does: fields without a value are left out, and a line feed ends the text. */
+/**
+ * Writes an event as etcd does: fields without a value are left out, and a line feed ends the text. The text comes in
+ * pieces, because escapes can make it six times larger than the values. Not thread-safe.
+ */
 final class EventJson {
     private static final long MILLIS = 1000;
+    /** A piece ends before the next child of a directory once it has this length. */
+    private static final int PIECE_CHARS = 64 << 10;
 
     private final long nowMillis;
     private final StringBuilder text = new StringBuilder(256);
+    /** Directories whose children are being written, the innermost first. */
+    private final Deque<Listed> open = new ArrayDeque<>();
 
-    private EventJson(long nowMillis) {
+    private boolean firstField;
+    private boolean firstChild;
+    private boolean complete;
+
+    private record Listed(Node directory, Iterator<Node> children) {}
+
+    EventJson(KeyEvent event, boolean withNodes, long nowMillis) {
         this.nowMillis = nowMillis;
-    }
-
-    static String of(KeyEvent event, boolean withNodes, long nowMillis) {
-        EventJson json = new EventJson(nowMillis);
-        json.text.append("{\"action\":\"").append(event.action().text()).append('"');
+        text.append("{\"action\":\"").append(event.action().text()).append('"');
         if (withNodes) {
-            json.text.append(",\"node\":");
-            json.add(event.node());
-            if (event.prevNode() != null) {
-                json.text.append(",\"prevNode\":");
-                json.add(event.prevNode());
+            text.append(",\"node\":");
+            begin(event.node());
+            if (event.prevNode() != null) { // only for changes, which have no children
+                text.append(",\"prevNode\":");
+                begin(event.prevNode());
             }
         }
-        return json.text.append("}\n").toString();
     }
 
-    private void add(Node node) {
-        int start = text.length();
+    /** Returns the next piece; empty after the last one. A change is one piece. */
+    Bytes next() {
+        while (!open.isEmpty() && text.length() < PIECE_CHARS) {
+            Listed listed = open.element();
+            if (listed.children().hasNext()) {
+                text.append(firstChild ? "" : ",");
+                begin(listed.children().next());
+            } else {
+                text.append(']');
+                end(open.pop().directory());
+            }
+        }
+        if (open.isEmpty() && !complete) {
+            complete = true;
+            text.append("}\n");
+        }
+        Bytes piece = Bytes.utf8(text.toString());
+        text.setLength(0);
+        return piece;
+    }
+
+    /** Returns whether the last piece was returned. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** Writes a node up to its children, or all of it if it has none. */
+    private void begin(Node node) {
+        text.append('{');
+        firstField = true;
         if (node.key().length() > 1) { // the root has none
             field("key", Json.quote(node.key()));
         }
@@ -44,33 +84,29 @@ final class EventJson {
             field("dir", "true");
         }
         addExpiration(node.expiration());
-        if (!node.nodes().isEmpty()) {
-            field("nodes", "");
-            char separator = '[';
-            for (Node child : node.nodes()) {
-                text.append(separator);
-                add(child);
-                separator = ',';
-            }
-            text.append(']');
+        if (node.nodes().isEmpty()) {
+            end(node);
+        } else {
+            field("nodes", "[");
+            firstChild = true;
+            open.push(new Listed(node, node.nodes().iterator()));
         }
+    }
+
+    private void end(Node node) {
         if (node.modifiedIndex() != 0) {
             field("modifiedIndex", Long.toString(node.modifiedIndex()));
         }
         if (node.createdIndex() != 0) {
             field("createdIndex", Long.toString(node.createdIndex()));
         }
-        if (text.length() == start) {
-            text.append('{');
-        } else {
-            text.setCharAt(start, '{');
-        }
         text.append('}');
+        firstChild = false;
     }
 
-    /** Appends a field after a comma, which {@link #add} replaces for the first one. */
     private void field(String name, String value) {
-        text.append(",\"").append(name).append("\":").append(value);
+        text.append(firstField ? "\"" : ",\"").append(name).append("\":").append(value);
+        firstField = false;
     }
 
     private void addExpiration(@Nullable Instant expiration) {

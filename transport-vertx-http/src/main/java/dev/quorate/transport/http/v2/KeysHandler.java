@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
@@ -66,15 +67,16 @@ final class KeysHandler implements Handler {
                     Page.error(METHOD_NOT_ALLOWED, "Method Not Allowed").with("Allow", String.join(",", METHODS)));
         }
         String path = request.path().substring(PREFIX.length());
-        return Form.read(request)
-                .thenCompose(form -> {
-                    KeyParameters parameters = KeyParameters.of(form, method);
-                    return users.withKeys(
-                            request,
-                            keys -> parameters
-                                    .watch()
-                                    .map(watch -> watch(keys, path, parameters, watch))
-                                    .orElseGet(() -> serve(keys, method, path, parameters)));
+        // The body is read once, and only for a valid user.
+        CompletableFuture<Void> identified = new CompletableFuture<>();
+        CompletableFuture<KeyParameters> parsed =
+                identified.thenCompose(valid -> Form.read(request)).thenApply(form -> KeyParameters.of(form, method));
+        return users.withKeys(request, keys -> {
+                    identified.complete(null);
+                    return parsed.thenCompose(parameters -> parameters
+                            .watch()
+                            .map(watch -> watch(keys, path, parameters, watch))
+                            .orElseGet(() -> serve(keys, method, path, parameters)));
                 })
                 .exceptionallyCompose(failure ->
                         maintenance.status().thenApply(status -> errorPage(EtcdException.causeOf(failure), status)));
@@ -84,7 +86,12 @@ final class KeysHandler implements Handler {
         Operation operation = operation(method, parameters);
         return execute(keys, method, path, parameters, operation)
                 .whenComplete((event, failure) -> stats.count(operation, parameters.recursive(), failure == null))
-                .thenCompose(event -> maintenance.status().thenApply(status -> page(event, status, parameters)));
+                .thenCompose(event -> maintenance.status().thenApply(status -> reply(keys, event, status, parameters)))
+                .whenComplete((reply, failure) -> {
+                    if (!(reply instanceof ReplyStream)) {
+                        keys.release();
+                    }
+                });
     }
 
     private static Operation operation(String method, KeyParameters parameters) {
@@ -121,14 +128,17 @@ final class KeysHandler implements Handler {
         };
     }
 
-    private Page page(KeyEvent event, StatusResponse status, KeyParameters parameters) {
+    /** Returns a page, or a stream for a listing that is larger than one piece. */
+    private Reply reply(KeySpace keys, KeyEvent event, StatusResponse status, KeyParameters parameters) {
         boolean created = event.action() == Action.CREATE || (event.action() == Action.SET && event.prevNode() == null);
         boolean deleted = event.action() == Action.DELETE || event.action() == Action.COMPARE_AND_DELETE;
         boolean withNodes = !parameters.noValueOnSuccess() || deleted || event.action() == Action.GET;
-        return new Page(
-                created ? CREATED : OK,
-                headers(event.index(), status),
-                Bytes.utf8(EventJson.of(event, withNodes, wallMillis.getAsLong())));
+        EventJson json = new EventJson(event, withNodes, wallMillis.getAsLong());
+        Bytes first = json.next();
+        Map<String, String> headers = headers(event.index(), status);
+        return json.isComplete()
+                ? new Page(created ? CREATED : OK, headers, first)
+                : new ReplyStream(OK, headers, new ListingBody(first, json, keys::release));
     }
 
     private static Map<String, String> headers(long index, StatusResponse status) {
@@ -160,6 +170,11 @@ final class KeysHandler implements Handler {
             request = wrong;
         } else if (failure instanceof BodyTooLargeException) {
             request = new RequestException(RequestError.INVALID_FORM, "http: POST too large");
+        } else if (failure instanceof EtcdException known && known.is(EtcdError.REQUEST_TOO_LARGE)) {
+            request =
+                    new RequestException(RequestError.INVALID_FIELD, "the request is larger than --max-request-bytes");
+        } else if (failure instanceof EtcdException known && known.is(EtcdError.TOO_MANY_OPS)) {
+            request = new RequestException(RequestError.INVALID_FIELD, "the path has too many parts for --max-txn-ops");
         } else if (failure instanceof EtcdException known) {
             request = ErrorPages.isDenied(known)
                     ? new RequestException(RequestError.UNAUTHORIZED, "Insufficient credentials")

@@ -32,7 +32,7 @@ class MembersHandlerTest {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> method.getName().equals("as")
+                (proxy, method, arguments) -> method.getName().equals("asStream")
                         ? proxy
                         : Objects.requireNonNull(answers.get(method.getName()), method.getName())
                                 .apply(arguments)));
