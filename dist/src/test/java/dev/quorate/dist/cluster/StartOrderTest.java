@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.TlsConfig;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.net.BindException;
@@ -62,6 +63,16 @@ class StartOrderTest {
             assertFailsWithoutData(config(kind, url(port)), "listen tcp 127.0.0.1:" + port + ": bind: ");
         }
         assertFailsWithoutData(config(kind, "unix://" + work.resolve("missing/socket")), "missing does not exist");
+    }
+
+    @Test
+    void reportsAMissingCertificateFirstButCreatesNoneIfThePortIsInUse() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, LOOPBACK)) {
+            MemberConfig config = config("client", "https://127.0.0.1:" + other.getLocalPort());
+            assertFailsWithoutData(config, "TLS key/cert");
+            TlsConfig auto = new TlsConfig(TlsConfig.NONE.settings(), true, 1);
+            assertFailsWithoutData(config.withClients(clients -> clients.withTls(auto)), ": bind: ");
+        }
     }
 
     @Test

@@ -198,30 +198,47 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
-    /** Reserves all ports, and returns the provider of the peer transport. */
-    private Optional<PeerTransportProvider> reservePorts() {
-        Optional<PeerTransportProvider> provider = config.peers().listenUrls().isEmpty()
+    private Optional<PeerTransportProvider> peerProvider() {
+        return config.peers().listenUrls().isEmpty()
                 ? Optional.empty()
                 : PeerTransports.named(config.peers().transport());
+    }
+
+    private void reservePorts(Optional<PeerTransportProvider> provider) {
         if (provider.isPresent() && provider.get().listensOnSockets()) {
             peerPorts.reserve(config.peers().listenUrls());
         }
         clients.reserve(config.clients());
         metricsPorts.reserve(config.clients().metricsUrls());
-        steps.completed("reserve ports");
-        return provider;
+    }
+
+    private record Certificates(
+            @Nullable Tls clients,
+            @Nullable Tls metrics,
+            @Nullable PeerTls peers) {}
+
+    /** A wrong certificate is reported before a port in use, as in etcd, unless loading writes a self-signed one. */
+    private Certificates loadCertificatesAndReservePorts(Optional<PeerTransportProvider> provider) {
+        boolean writes = config.clients().tls().auto() || config.peers().tls().auto();
+        if (writes) {
+            reservePorts(provider);
+        }
+        TlsSetup setup = new TlsSetup(config, clock);
+        Certificates certificates = new Certificates(setup.forClients(), setup.forMetrics(), setup.forPeers());
+        if (!writes) {
+            reservePorts(provider);
+        }
+        return certificates;
     }
 
     /** Ports, certificates and keys come first, so that a wrong setting leaves no data and reaches no peer. */
     private void boot() {
-        Optional<PeerTransportProvider> provider = reservePorts();
-        TlsSetup certificates = new TlsSetup(config, clock);
-        Tls clientTls = certificates.forClients();
-        Tls metricsTls = certificates.forMetrics();
-        PeerTls peerTls = certificates.forPeers();
+        Optional<PeerTransportProvider> provider = peerProvider();
+        Certificates certificates = loadCertificatesAndReservePorts(provider);
+        PeerTls peerTls = certificates.peers();
         Threads threads = parts.own(new Threads(faults));
         Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords());
-        steps.completed("load certificates");
+        steps.completed("load certificates and reserve ports");
         LogLimits limits = logLimits();
         RemoteMembers remote = new RemoteMembers(
                 provider.orElse(null),
@@ -278,8 +295,8 @@ public final class RunningMember implements AutoCloseable {
             parts.own(backups);
         }
         steps.completed("start Raft");
-        openMetricsPorts(restored, metricsTls);
-        threads.start("quorate-boot", () -> serve(restored, stored.identity(), clientTls));
+        openMetricsPorts(restored, certificates.metrics());
+        threads.start("quorate-boot", () -> serve(restored, stored.identity(), certificates.clients()));
     }
 
     private LogLimits logLimits() {
