@@ -22,6 +22,7 @@ public final class FakeServices implements Health {
     List<String> stalled = List.of();
     String reason = "";
     String storageVersion = "3.7.0";
+    long leader = 0xabcL;
     boolean serializable;
     Set<String> excludedAlarms = Set.of();
 
@@ -49,14 +50,14 @@ public final class FakeServices implements Health {
                 }));
     }
 
-    private static StatusResponse status() {
+    private StatusResponse status() {
         return new StatusResponse(
                 new ResponseHeader(1, 0xabcL, 7, 2),
                 "3.7.1",
                 1,
                 1,
                 1,
-                0xabcL,
+                leader,
                 9,
                 2,
                 8,

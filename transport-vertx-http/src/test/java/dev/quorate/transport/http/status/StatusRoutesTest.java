@@ -226,6 +226,15 @@ class StatusRoutesTest {
     }
 
     @Test
+    void showsNoRoleWithoutALeader() {
+        member.leader = 0;
+
+        Page page = new DebugVars(member.services().maintenance()).page().join();
+
+        assertThat(body(page)).endsWith("\"lead\":\"0\",\"applied\":8}\n}\n");
+    }
+
+    @Test
     void returnsVariablesOfTheProcess() {
         Page page = get("/debug/vars");
 
