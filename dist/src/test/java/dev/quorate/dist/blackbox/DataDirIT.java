@@ -34,6 +34,7 @@ class DataDirIT {
         int port = FreePort.next();
         command.add("--listen-client-urls=http://127.0.0.1:" + port);
         command.add("--advertise-client-urls=http://127.0.0.1:" + port);
+        command.add("--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
         return Program.run(command);
     }
 
