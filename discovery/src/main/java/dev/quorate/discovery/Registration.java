@@ -5,6 +5,7 @@ import dev.quorate.ctl.io.Timer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -15,17 +16,23 @@ import org.slf4j.LoggerFactory;
  * back-off.
  *
  * <p>In etcd, a member that was killed while it waited cannot register again. Here it continues, because an entry with
- * the same id and the same URLs can only be its own.
+ * the same id and the same URLs can only be its own. If its name has changed, a v3 registry gets the new one.
  */
 final class Registration {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
     private static final int DOUBLINGS_MAX = 8;
 
+    /** A watch that lasts this long has worked, even if it ends without a change. Proxies close idle connections. */
+    private static final long LONG_WATCH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Registry registry;
     private final Timer timer;
     private final String id;
     private final String self;
-    private int failures;
+    private List<Registry.Entry> known = List.of();
+    private boolean changeExpected; // after a registration, and after a watch that ended soon
+    private boolean written;
+    private int failures; // since the last change or long watch
 
     Registration(Registry registry, Timer timer, String id, String self) {
         this.registry = registry;
@@ -39,16 +46,17 @@ final class Registration {
         while (true) {
             try {
                 int size = registry.size();
-                List<Registry.Entry> entries = registry.entries();
-                boolean registered = entries.stream()
+                List<Registry.Entry> entries = readEntries();
+                Optional<String> own = entries.stream()
                         .limit(size)
-                        .anyMatch(entry -> entry.id().equals(id));
-                if (!registered && entries.size() >= size) {
+                        .filter(entry -> entry.id().equals(id))
+                        .map(Registry.Entry::value)
+                        .findAny();
+                if (own.isEmpty() && entries.size() >= size) {
                     throw new IOException("discovery: cluster is full");
                 }
-                failures = 0;
-                if (!registered) {
-                    registry.register(id, self);
+                if (own.isEmpty() || !own.get().equals(self)) {
+                    register(own.isPresent());
                 } else if (entries.size() >= size) {
                     LOG.info("found all needed peers from discovery service");
                     return entries.stream()
@@ -56,12 +64,11 @@ final class Registration {
                             .map(Registry.Entry::value)
                             .collect(Collectors.joining(","));
                 } else {
-                    requireOwn(entries);
                     LOG.atInfo()
                             .addKeyValue("clusterSize", size)
                             .addKeyValue("found-peers", entries.size())
                             .log("waiting for peers from discovery service");
-                    registry.awaitChange();
+                    awaitChange();
                 }
             } catch (UnavailableException e) {
                 backOff(e);
@@ -69,15 +76,40 @@ final class Registration {
         }
     }
 
-    private void requireOwn(List<Registry.Entry> entries) throws IOException {
-        for (Registry.Entry entry : entries) {
-            if (entry.id().equals(id) && !entry.value().equals(self)) {
-                throw new IOException("discovery: found duplicate id");
+    private List<Registry.Entry> readEntries() throws IOException {
+        List<Registry.Entry> entries = registry.entries();
+        if (!entries.equals(known)) {
+            known = entries;
+            failures = 0;
+        } else if (changeExpected) {
+            throw new UnavailableException("the service has answered, but its entries have not changed");
+        }
+        return entries;
+    }
+
+    private void register(boolean replace) throws IOException {
+        if (replace && written) { // two running members would overwrite each other forever
+            throw new IOException("discovery: found duplicate id");
+        }
+        registry.register(id, self);
+        written = true;
+        changeExpected = true;
+    }
+
+    private void awaitChange() throws IOException {
+        long start = timer.monotonicNanos();
+        try {
+            registry.awaitChange();
+        } finally {
+            changeExpected = timer.monotonicNanos() - start < LONG_WATCH_NANOS;
+            if (!changeExpected) {
+                failures = 0;
             }
         }
     }
 
     private void backOff(IOException reason) throws IOException {
+        changeExpected = false;
         failures = Math.min(failures + 1, DOUBLINGS_MAX);
         long seconds = 1L << failures;
         LOG.atWarn()

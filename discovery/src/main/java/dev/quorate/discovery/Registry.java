@@ -24,7 +24,7 @@ interface Registry extends AutoCloseable {
     /** Returns the registered members in the order of their registration. */
     List<Entry> entries() throws IOException;
 
-    /** Registers a member. */
+    /** Registers a member. A v3 registry replaces an entry with the same id; a v2 registry refuses it. */
     void register(String id, String value) throws IOException;
 
     /** Waits until a member has registered since the last call of {@link #entries}. May also return spuriously. */

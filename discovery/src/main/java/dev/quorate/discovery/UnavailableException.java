@@ -11,6 +11,10 @@ final class UnavailableException extends IOException {
         super(cause.toString(), cause);
     }
 
+    UnavailableException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
     UnavailableException(String message) {
         super(message);
     }

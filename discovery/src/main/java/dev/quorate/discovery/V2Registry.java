@@ -2,6 +2,7 @@
 package dev.quorate.discovery;
 
 import dev.quorate.api.discovery.DiscoverySettings;
+import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.url.MemberUrl;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -18,13 +19,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Registry that is a directory of the v2 API. Not thread-safe. */
 final class V2Registry implements Registry {
     private static final String CONFIG = "_config";
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
+
+    /** Also detects a lost connection, because the HTTP client has no TCP keep-alive. */
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
+
     private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
     private static final int KEY_NOT_FOUND = 100;
@@ -32,30 +41,39 @@ final class V2Registry implements Registry {
 
     private final HttpClient client;
     private final String directory;
+    private final Duration requestTimeout;
+    private final Duration waitTimeout;
     private long index;
 
-    private V2Registry(HttpClient client, String directory) {
+    private V2Registry(HttpClient client, String directory, Duration requestTimeout, Duration waitTimeout) {
+        this.requestTimeout = requestTimeout;
+        this.waitTimeout = waitTimeout;
         this.client = client;
         this.directory = directory;
     }
 
     static V2Registry open(DiscoverySettings settings) {
+        return open(settings, REQUEST_TIMEOUT, WAIT_TIMEOUT);
+    }
+
+    /** Opens a registry with time limits for a whole exchange: one for watches, and one for other requests. */
+    static V2Registry open(DiscoverySettings settings, Duration requestTimeout, Duration waitTimeout) {
         HttpClient.Builder client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NORMAL)
-                .connectTimeout(REQUEST_TIMEOUT);
+                .connectTimeout(requestTimeout);
         if (!settings.proxy().isEmpty()) {
             MemberUrl proxy = MemberUrl.parse(
                     settings.proxy().startsWith("http") ? settings.proxy() : "http://" + settings.proxy());
             int port = proxy.port() < 0 ? 80 : proxy.port();
             client.proxy(ProxySelector.of(new InetSocketAddress(proxy.host(), port)));
         }
-        return new V2Registry(client.build(), settings.url().replaceFirst("/+$", ""));
+        return new V2Registry(client.build(), settings.url().replaceFirst("/+$", ""), requestTimeout, waitTimeout);
     }
 
     @Override
     public int size() throws IOException {
-        Map<?, ?> answer = get("/" + CONFIG + "/size?quorum=true", REQUEST_TIMEOUT);
+        Map<?, ?> answer = get("/" + CONFIG + "/size?quorum=true", requestTimeout);
         if (errorOf(answer) == KEY_NOT_FOUND) {
             throw new IOException("discovery: size key not found");
         }
@@ -69,7 +87,7 @@ final class V2Registry implements Registry {
     @Override
     public List<Entry> entries() throws IOException {
         List<Entry> entries = new ArrayList<>();
-        if (nodeOf(get("?quorum=true", REQUEST_TIMEOUT)).get("nodes") instanceof List<?> nodes) {
+        if (nodeOf(get("?quorum=true", requestTimeout)).get("nodes") instanceof List<?> nodes) {
             for (Object node : nodes) {
                 Map<?, ?> fields = (Map<?, ?>) node;
                 String key = String.valueOf(fields.get("key"));
@@ -87,9 +105,11 @@ final class V2Registry implements Registry {
     @Override
     public void register(String id, String value) throws IOException {
         String body = "value=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
-        Map<?, ?> answer = send(request("/" + id + "?prevExist=false", REQUEST_TIMEOUT)
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .PUT(HttpRequest.BodyPublishers.ofString(body)));
+        Map<?, ?> answer = send(
+                request("/" + id + "?prevExist=false")
+                        .header("Content-Type", "application/x-www-form-urlencoded")
+                        .PUT(HttpRequest.BodyPublishers.ofString(body)),
+                requestTimeout);
         if (errorOf(answer) == KEY_EXISTS) {
             throw new IOException("discovery: found duplicate id");
         }
@@ -98,7 +118,18 @@ final class V2Registry implements Registry {
 
     @Override
     public void awaitChange() throws IOException {
-        get("?recursive=true&wait=true&waitIndex=" + (index + 1), WAIT_TIMEOUT);
+        Map<?, ?> answer;
+        try {
+            answer = get("?recursive=true&wait=true&waitIndex=" + (index + 1), waitTimeout);
+        } catch (UnavailableException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                return; // no member has registered
+            }
+            throw e;
+        }
+        if (!answer.isEmpty() && !answer.containsKey("node")) {
+            throw new UnavailableException("the watch was refused: " + answer.get("message"));
+        }
     }
 
     @Override
@@ -106,28 +137,37 @@ final class V2Registry implements Registry {
         // the HTTP client has no close method; it is garbage-collected
     }
 
-    private HttpRequest.Builder request(String rest, Duration timeout) throws IOException {
+    private HttpRequest.Builder request(String rest) throws IOException {
         try {
-            return HttpRequest.newBuilder(URI.create(directory + rest)).timeout(timeout);
+            return HttpRequest.newBuilder(URI.create(directory + rest));
         } catch (IllegalArgumentException e) {
             throw new IOException("discovery: invalid URL", e);
         }
     }
 
     private Map<?, ?> get(String rest, Duration timeout) throws IOException {
-        return send(request(rest, timeout));
+        return send(request(rest), timeout);
     }
 
-    private Map<?, ?> send(HttpRequest.Builder request) throws IOException {
-        HttpResponse<String> response;
+    /** Sends a request and reads its response in time. The timeout of a request would end with the headers. */
+    private HttpResponse<String> exchange(HttpRequest request, Duration timeout) throws IOException {
+        Future<HttpResponse<String>> response = client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
         try {
-            response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the discovery service");
-        } catch (IOException e) {
-            throw new UnavailableException(e);
+        } catch (ExecutionException e) {
+            throw new UnavailableException(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            throw new UnavailableException("no complete response within " + DurationText.format(timeout), e);
+        } finally {
+            response.cancel(true); // closes the connection of an unfinished exchange
         }
+    }
+
+    private Map<?, ?> send(HttpRequest.Builder request, Duration timeout) throws IOException {
+        HttpResponse<String> response = exchange(request.build(), timeout);
         if (response.statusCode() >= SERVER_ERROR) {
             throw new UnavailableException("status " + response.statusCode());
         }

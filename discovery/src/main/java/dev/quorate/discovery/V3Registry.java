@@ -9,6 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.model.WatchResponse;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.KvCalls;
@@ -17,7 +18,9 @@ import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.Timer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +43,20 @@ final class V3Registry implements Registry {
         this.settings = settings;
         this.requestTimeout = requestTimeout;
         this.timer = timer;
-        this.directory = PREFIX + token;
+        this.directory = directoryOf(token);
+    }
+
+    /** Joins the prefix and a token as a path, as etcd does: without empty names, and with dots resolved. */
+    static String directoryOf(String token) {
+        Deque<String> names = new ArrayDeque<>();
+        for (String name : (PREFIX + token).split("/", -1)) {
+            if (name.equals("..")) {
+                names.pollLast();
+            } else if (!name.isEmpty() && !name.equals(".")) {
+                names.add("/" + name);
+            }
+        }
+        return String.join("", names);
     }
 
     static V3Registry open(DiscoverySettings settings, Timer timer) {
@@ -107,7 +123,11 @@ final class V3Registry implements Registry {
     public void awaitChange() throws IOException {
         try (Watcher watcher =
                 new Watcher(connected(), WatchCreateRequest.of(members()).from(revision + 1), false)) {
-            watcher.next();
+            WatchResponse response = watcher.next();
+            if (response.canceled()) {
+                throw new UnavailableException("the watch was canceled: "
+                        + (response.compactRevision() > 0 ? "its revision is compacted" : response.cancelReason()));
+            }
         } catch (EtcdException e) {
             throw new UnavailableException(e);
         }

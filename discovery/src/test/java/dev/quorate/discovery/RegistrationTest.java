@@ -10,11 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RegistrationTest {
     private final List<Registry.Entry> entries = new ArrayList<>();
     private final List<Long> pausesSeconds = new ArrayList<>();
     private int failures;
+    private int refusedWrites;
+    private int emptyWatches;
+    private long watchNanos;
+    private long nowNanos;
+    private boolean replaces; // as a v3 registry
+    private boolean hasTwin; // another running member has the id "a"
 
     /** Registry for three members. While a member waits, the next one registers. */
     private final class FakeRegistry implements Registry {
@@ -33,13 +41,27 @@ class RegistrationTest {
         }
 
         @Override
-        public void register(String id, String value) {
-            entries.add(new Entry(id, value, entries.size()));
+        public void register(String id, String value) throws IOException {
+            if (refusedWrites-- > 0) {
+                throw new UnavailableException("permission denied");
+            }
+            if (entries.stream().noneMatch(entry -> entry.id().equals(id))) {
+                entries.add(new Entry(id, value, entries.size()));
+            } else if (replaces) {
+                entries.replaceAll(entry -> entry.id().equals(id) ? new Entry(id, value, entry.createdIndex()) : entry);
+            } else {
+                throw new IOException("discovery: found duplicate id");
+            }
         }
 
         @Override
-        public void awaitChange() {
-            register("other" + entries.size(), "m" + entries.size() + "=http://h" + entries.size());
+        public void awaitChange() throws IOException {
+            nowNanos += watchNanos;
+            if (hasTwin) {
+                register("a", "twin=http://a");
+            } else if (emptyWatches-- <= 0) {
+                register("other" + entries.size(), "m" + entries.size() + "=http://h" + entries.size());
+            }
         }
 
         @Override
@@ -51,7 +73,7 @@ class RegistrationTest {
     private final class FakeTimer implements Timer {
         @Override
         public long monotonicNanos() {
-            return 0;
+            return nowNanos;
         }
 
         @Override
@@ -87,6 +109,47 @@ class RegistrationTest {
         entries.add(new Registry.Entry("a", "x=http://a", 0));
 
         assertThatThrownBy(() -> join("a", "m=http://a")).hasMessage("discovery: found duplicate id");
+    }
+
+    @Test
+    void replacesItsOwnEntryAfterARestartUnderAnotherName() throws IOException {
+        replaces = true;
+        entries.add(new Registry.Entry("a", "x=http://a", 0));
+
+        assertThat(join("a", "m=http://a")).isEqualTo("m=http://a,m1=http://h1,m2=http://h2");
+    }
+
+    @Test
+    void stopsIfARunningMemberReplacesItsEntry() {
+        replaces = true;
+        hasTwin = true;
+
+        assertThatThrownBy(() -> join("a", "m=http://a")).hasMessage("discovery: found duplicate id");
+    }
+
+    @Test
+    void backsOffWhileItsWriteIsRefused() throws IOException {
+        refusedWrites = 3;
+        join("a", "m=http://a");
+
+        assertThat(pausesSeconds).containsExactly(2L, 4L, 8L);
+    }
+
+    @Test
+    void backsOffWhileWatchesEndAtOnceWithoutAChange() throws IOException {
+        emptyWatches = 3;
+        join("a", "m=http://a");
+
+        assertThat(pausesSeconds).containsExactly(2L, 4L, 8L);
+    }
+
+    @Test
+    void doesNotBackOffAfterLongWatches() throws IOException {
+        emptyWatches = 3;
+        watchNanos = TimeUnit.MINUTES.toNanos(1);
+        join("a", "m=http://a");
+
+        assertThat(pausesSeconds).isEmpty();
     }
 
     @Test
