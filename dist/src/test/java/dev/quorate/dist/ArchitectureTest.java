@@ -37,6 +37,7 @@ class ArchitectureTest {
     private static final String API = "dev.quorate.api..";
     private static final String BYTES = "dev.quorate.api.bytes";
     private static final String FILES = "dev.quorate.files";
+    private static final String PLATFORM = "dev.quorate.api.platform";
     private static final String URLS = "dev.quorate.api.url";
     private static final String SPI = "dev.quorate.raft.spi";
     private static final String SLF4J = "org.slf4j..";
@@ -179,6 +180,7 @@ class ArchitectureTest {
                                 API,
                                 SPI,
                                 SLF4J,
+                                "dev.quorate.transport.grpc.peer",
                                 "dev.quorate.wire..",
                                 "io.grpc..",
                                 "io.netty..",
@@ -187,7 +189,7 @@ class ArchitectureTest {
                         25),
                 new Line(
                         List.of("dev.quorate.transport.grpc.peer"),
-                        List.of(BYTES, SPI, SLF4J, "dev.quorate.transport.peer", "io.grpc..", "io.netty.."),
+                        List.of(BYTES, PLATFORM, SPI, SLF4J, "dev.quorate.transport.peer", "io.grpc..", "io.netty.."),
                         25));
     }
 
@@ -237,6 +239,7 @@ class ArchitectureTest {
                                 BYTES,
                                 SPI,
                                 SLF4J,
+                                PLATFORM,
                                 "dev.quorate.transport.http.tls",
                                 "dev.quorate.transport.peer",
                                 "io.vertx..",
@@ -249,23 +252,23 @@ class ArchitectureTest {
         return Stream.of(
                 new Line(
                         List.of("dev.quorate.discovery"),
-                        List.of(
-                                API,
-                                SLF4J,
-                                "dev.quorate.ctl.client",
-                                "dev.quorate.ctl.io",
-                                "com.fasterxml.jackson..",
-                                "javax.naming.."),
+                        List.of(API, SLF4J, "dev.quorate.ctl.client", "dev.quorate.ctl.io", "com.fasterxml.jackson.."),
                         6),
                 new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, "io.netty.."), 5),
                 new Line(List.of("dev.quorate.proxy.service"), List.of(API, SLF4J, "com.fasterxml.jackson.core.."), 20),
                 new Line(
                         List.of("dev.quorate.proxy.cluster"),
-                        List.of(API, "dev.quorate.proxy.service", "io.grpc..", "io.netty.."),
+                        List.of(API, "dev.quorate.proxy.service", "dev.quorate.proxy.tcp", "io.grpc..", "io.netty.."),
                         12),
                 new Line(
                         List.of("dev.quorate.proxy"),
-                        List.of(API, SLF4J, "dev.quorate.proxy.cluster", "dev.quorate.proxy.service", "io.netty.."),
+                        List.of(
+                                API,
+                                SLF4J,
+                                "dev.quorate.proxy.cluster",
+                                "dev.quorate.proxy.service",
+                                "dev.quorate.proxy.tcp",
+                                "io.netty.."),
                         5),
                 new Line(
                         List.of("dev.quorate.dist"),

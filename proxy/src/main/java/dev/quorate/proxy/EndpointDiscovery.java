@@ -9,20 +9,17 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
-import io.netty.bootstrap.Bootstrap;
+import dev.quorate.proxy.tcp.Dialer;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -109,19 +106,12 @@ public record EndpointDiscovery(ClusterDiscovery discovery, TlsProvider tls) {
         engine.setUseClientMode(true);
         SslHandler handler = new SslHandler(engine);
         Promise<Channel> outcome = loop.next().newPromise();
-        new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TimeUnit.SECONDS.toMillis(SECONDS_MAX))
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(handler);
-                    }
-                })
-                .connect(new InetSocketAddress(endpoint.host(), endpoint.port()))
-                .addListener(connected -> {
+        new Dialer(Duration.ofSeconds(SECONDS_MAX))
+                .connect(endpoint.host(), endpoint.port(), loop.next())
+                .addListener((Future<Channel> connected) -> {
                     if (connected.isSuccess()) {
+                        connected.getNow().pipeline().addLast(handler);
+                        connected.getNow().config().setAutoRead(true);
                         handler.handshakeFuture().addListener((Future<Channel> done) -> finish(done, outcome));
                     } else {
                         outcome.setFailure(connected.cause());

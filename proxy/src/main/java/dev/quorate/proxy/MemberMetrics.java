@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,11 @@ final class MemberMetrics {
     CompletableFuture<String> read() {
         String address = endpoint.get();
         String url = (address.contains("://") ? "" : tls == null ? "http://" : "https://") + address + "/metrics";
-        return client().sendAsync(
-                        HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).build(),
-                        HttpResponse.BodyHandlers.ofString())
+        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(
+                        HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
+        return exchange.copy()
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) // that of a request would end with the headers
+                .whenComplete((response, failure) -> exchange.cancel(true))
                 .thenApply(response -> {
                     if (response.statusCode() != OK) {
                         throw new UncheckedIOException(new IOException(url + ": status " + response.statusCode()));

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
+import dev.quorate.api.platform.TcpKeepAlive;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketOption;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -78,12 +81,10 @@ record Endpoint(String text, String host, int port, String socket, Security secu
 
     /** Connects, and performs the handshake of TLS unless {@code tls} is null. */
     Socket connect(@Nullable ClientTls tls, int timeoutMillis) throws IOException {
-        Socket plain = socket.isEmpty() ? new Socket() : UnixSocket.connect(socket);
+        Socket plain = socket.isEmpty()
+                ? dial(InetAddress.getAllByName(host), port, timeoutMillis)
+                : UnixSocket.connect(socket);
         try {
-            if (socket.isEmpty()) {
-                plain.setTcpNoDelay(true);
-                plain.connect(new InetSocketAddress(host, port), timeoutMillis);
-            }
             if (tls == null) {
                 return plain;
             }
@@ -92,6 +93,32 @@ record Endpoint(String text, String host, int port, String socket, Security secu
         } catch (IOException | RuntimeException e) {
             plain.close();
             throw e;
+        }
+    }
+
+    /**
+     * Connects to the first address that accepts. The addresses share the time limit.
+     *
+     * @throws IOException the failure of the last address
+     */
+    static Socket dial(InetAddress[] addresses, int port, int timeoutMillis) throws IOException {
+        int millisEach = timeoutMillis == 0 ? 0 : Math.max(1, timeoutMillis / addresses.length);
+        for (int i = 0; ; i++) {
+            Socket socket = new Socket();
+            try {
+                socket.setTcpNoDelay(true);
+                socket.setKeepAlive(true);
+                for (SocketOption<Integer> timer : TcpKeepAlive.timers(socket.supportedOptions())) {
+                    socket.setOption(timer, TcpKeepAlive.SECONDS);
+                }
+                socket.connect(new InetSocketAddress(addresses[i], port), millisEach);
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                if (i == addresses.length - 1) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -12,6 +12,8 @@ import org.apiguardian.api.API;
 /** The page {@code /metrics} of a server. */
 @API(status = API.Status.INTERNAL)
 public final class MetricsPage {
+    private static final int SILENT_MILLIS_MAX = 30_000;
+
     private MetricsPage() {}
 
     /**
@@ -27,6 +29,8 @@ public final class MetricsPage {
         String url = (endpoint.startsWith("http") ? "" : tls.isConfigured() ? "https://" : "http://") + endpoint;
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url + "/metrics").toURL().openConnection();
+        connection.setConnectTimeout(SILENT_MILLIS_MAX);
+        connection.setReadTimeout(SILENT_MILLIS_MAX);
         if (connection instanceof HttpsURLConnection secured) {
             secured.setSSLSocketFactory(ClientTls.load(tls).socketFactory());
         }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.cluster;
 
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsProtocols;
+import dev.quorate.proxy.tcp.KeepAliveOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -96,6 +98,7 @@ final class Endpoints {
                 .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxInboundMessageSize(settings.receiveBytesMax());
+        KeepAliveOptions.timers().forEach(timer -> builder.withOption(timer, TcpKeepAlive.SECONDS));
         if (!settings.keepAliveTime().isZero()) {
             builder.keepAliveTime(settings.keepAliveTime().toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(settings.keepAliveTimeout().toNanos(), TimeUnit.NANOSECONDS)

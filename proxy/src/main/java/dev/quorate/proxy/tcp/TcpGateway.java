@@ -3,11 +3,10 @@ package dev.quorate.proxy.tcp;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.DurationText;
-import io.netty.bootstrap.Bootstrap;
+import dev.quorate.api.platform.TcpKeepAlive;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -15,8 +14,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -42,10 +41,13 @@ public final class TcpGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TcpGateway.class);
     private static final Duration RETRY_DELAY_DEFAULT = Duration.ofMinutes(5);
 
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
+
     /** Resolvers wait for name servers, which may take seconds. */
     private static final int RESOLVER_THREADS = 4;
 
     private final Remotes remotes;
+    private final Dialer dialer;
     private final Duration retryDelay;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors()),
@@ -59,7 +61,8 @@ public final class TcpGateway implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("quorate-resolver", true));
 
-    private TcpGateway(Remotes remotes, Duration retryDelay) {
+    private TcpGateway(Remotes remotes, Dialer dialer, Duration retryDelay) {
+        this.dialer = dialer;
         this.remotes = remotes;
         this.retryDelay = retryDelay.isZero() ? RETRY_DELAY_DEFAULT : retryDelay;
     }
@@ -77,9 +80,20 @@ public final class TcpGateway implements AutoCloseable {
     public static TcpGateway start(
             InetSocketAddress address, List<ServiceEndpoint> endpoints, Duration retryDelay, RandomGenerator random)
             throws IOException {
-        TcpGateway gateway = new TcpGateway(new Remotes(endpoints, random), retryDelay);
-        ChannelFuture bound = new ServerBootstrap()
-                .group(gateway.loops)
+        return start(address, endpoints, retryDelay, random, new Dialer(DIAL_TIMEOUT));
+    }
+
+    static TcpGateway start(
+            InetSocketAddress address,
+            List<ServiceEndpoint> endpoints,
+            Duration retryDelay,
+            RandomGenerator random,
+            Dialer dialer)
+            throws IOException {
+        TcpGateway gateway = new TcpGateway(new Remotes(endpoints, random), dialer, retryDelay);
+        ServerBootstrap server = new ServerBootstrap().childOption(ChannelOption.SO_KEEPALIVE, true);
+        KeepAliveOptions.nioTimers().forEach(timer -> server.childOption(timer, TcpKeepAlive.SECONDS));
+        ChannelFuture bound = server.group(gateway.loops)
                 .channel(NioServerSocketChannel.class)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -122,9 +136,9 @@ public final class TcpGateway implements AutoCloseable {
         }
         connect(remote, client.eventLoop(), attempt -> {
             if (attempt.isSuccess() && client.isActive()) {
-                Relay.connect(client, attempt.channel());
+                Relay.connect(client, attempt.getNow());
             } else if (attempt.isSuccess()) {
-                attempt.channel().close();
+                attempt.getNow().close();
             } else {
                 remote.setActive(false);
                 log("deactivated endpoint", remote, attempt.cause());
@@ -134,16 +148,10 @@ public final class TcpGateway implements AutoCloseable {
     }
 
     /** Connects to an endpoint. The connection does not read yet. The callback runs on the event loop. */
-    private void connect(Remote remote, EventLoop loop, Consumer<ChannelFuture> then) {
+    private void connect(Remote remote, EventLoop loop, Consumer<Future<Channel>> then) {
         ServiceEndpoint endpoint = remote.endpoint();
-        resolver.execute(() -> new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.AUTO_READ, false)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInboundHandlerAdapter())
-                .connect(new InetSocketAddress(endpoint.host(), endpoint.port()))
-                .addListener((ChannelFuture attempt) -> then.accept(attempt)));
+        resolver.execute(() -> dialer.connect(endpoint.host(), endpoint.port(), loop)
+                .addListener((Future<Channel> attempt) -> then.accept(attempt)));
     }
 
     private void retryInactive() {
@@ -151,7 +159,7 @@ public final class TcpGateway implements AutoCloseable {
             if (!remote.isActive()) {
                 connect(remote, loops.next(), attempt -> {
                     if (attempt.isSuccess()) {
-                        attempt.channel().close();
+                        attempt.getNow().close();
                         remote.setActive(true);
                         LOG.atInfo()
                                 .addKeyValue("address", remote.endpoint().address())

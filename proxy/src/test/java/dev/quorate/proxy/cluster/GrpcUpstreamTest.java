@@ -14,6 +14,7 @@ import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.raft.spi.contract.KeepAliveTimers;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Runs against a server that records the calls. The test sends the responses. */
 class GrpcUpstreamTest {
@@ -95,6 +98,17 @@ class GrpcUpstreamTest {
                 received.add(new Received(call, headers, message));
             }
         };
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void enablesTcpKeepAlive() throws InterruptedException, IOException {
+        CompletableFuture<LeaseKeepAliveResponse> renewal =
+                upstream.leases(Caller.client("", "", "")).keepAlive(7);
+        received.take().renewed(7);
+        renewal.join();
+
+        KeepAliveTimers.assertDialled(server.getPort());
     }
 
     @Test

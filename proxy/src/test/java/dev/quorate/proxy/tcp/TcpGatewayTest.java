@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.raft.spi.contract.KeepAliveTimers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class TcpGatewayTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -54,6 +58,32 @@ class TcpGatewayTest {
             accepted.getOutputStream().write(new byte[] {1, 2, 3});
             accepted.shutdownOutput();
             assertThat(client.getInputStream().readAllBytes()).containsExactly(1, 2, 3);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    @EnabledOnOs(OS.LINUX)
+    void triesAllAddressesOfANameAndEnablesKeepAlive() throws IOException {
+        InetSocketAddress address = new InetSocketAddress(LOOPBACK, FreePort.next());
+        InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), LOOPBACK};
+        try (ServerSocket member = listen();
+                TcpGateway gateway = TcpGateway.start(
+                        address,
+                        List.of(new ServiceEndpoint("http", "member.test", member.getLocalPort(), 0, 0)),
+                        Duration.ofMinutes(1),
+                        new Random(1),
+                        new Dialer(host -> addresses, Duration.ofSeconds(30)));
+                Socket client = new Socket(address.getAddress(), address.getPort())) {
+            assertThat(gateway).isNotNull();
+            member.setSoTimeout(20_000);
+            try (Socket accepted = member.accept()) {
+                accepted.getOutputStream().write(7);
+
+                assertThat(client.getInputStream().read()).isEqualTo(7);
+                KeepAliveTimers.assertAccepted(address.getPort());
+                KeepAliveTimers.assertDialled(member.getLocalPort());
+            }
         }
     }
 

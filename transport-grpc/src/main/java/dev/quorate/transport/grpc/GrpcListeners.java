@@ -5,12 +5,14 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.transport.grpc.peer.KeepAliveOptions;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -59,9 +61,6 @@ final class GrpcListeners implements ApiTransport.Running {
     /** Some tasks wait for name servers or slow disks. */
     private static final int HANDSHAKE_THREADS =
             2 * Math.max(1, Runtime.getRuntime().availableProcessors());
-
-    /** As in etcd. Detects clients that have lost power or network without closing their connection. */
-    private static final int TCP_KEEP_ALIVE_SECONDS = 30;
 
     /** Defaults of gRPC for Go: idle time before a ping, time to wait for its answer, minimum time between pings. */
     private static final long PING_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(2);
@@ -270,10 +269,9 @@ final class GrpcListeners implements ApiTransport.Running {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, but invalid for Unix sockets
         } else {
             builder.withChildOption(ChannelOption.TCP_NODELAY, true);
+            KeepAliveOptions.timers().forEach(timer -> builder.withChildOption(timer, TcpKeepAlive.SECONDS));
             if (Epoll.isAvailable()) {
                 builder.withOption(EpollChannelOption.SO_REUSEPORT, settings.reusePort());
-                builder.withChildOption(EpollChannelOption.TCP_KEEPIDLE, TCP_KEEP_ALIVE_SECONDS)
-                        .withChildOption(EpollChannelOption.TCP_KEEPINTVL, TCP_KEEP_ALIVE_SECONDS);
             }
         }
         ping(builder, settings);

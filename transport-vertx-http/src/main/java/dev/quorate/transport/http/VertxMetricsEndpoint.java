@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.MetricsEndpoint;
@@ -88,6 +89,7 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 .setTcpKeepAlive(true)
                 .setIdleTimeout(IDLE_SECONDS_MAX)
                 .setHttp2ClearTextEnabled(false);
+        options.setTcpKeepAliveIdleSeconds(TcpKeepAlive.SECONDS).setTcpKeepAliveIntervalSeconds(TcpKeepAlive.SECONDS);
         if (url.isSecure()) {
             if (tls == null) {
                 throw new IOException("cannot listen on " + url + ": there is no certificate");

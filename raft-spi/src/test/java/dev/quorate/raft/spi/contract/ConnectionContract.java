@@ -7,9 +7,13 @@ import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.PeerUrl;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Contract of transports over network connections, in addition to {@link PeerTransportContract}. */
 public abstract class ConnectionContract extends PeerTransportContract {
@@ -32,6 +36,26 @@ public abstract class ConnectionContract extends PeerTransportContract {
     @Override
     protected String freeAddress() {
         return "http://127.0.0.1:" + FreePort.next();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void enablesTcpKeepAliveOnBothEnds() throws IOException {
+        Member a = member(A);
+        Member b = member(B);
+        connect(a, b);
+
+        int checked = 0;
+        for (Member member : List.of(a, b)) {
+            int port = PeerUrl.of(member.settings().identity().advertisedUrls().get(0))
+                    .port();
+            if (KeepAliveTimers.hasConnections(port)) { // a transport may dial in one direction only
+                KeepAliveTimers.assertAccepted(port);
+                KeepAliveTimers.assertDialled(port);
+                checked++;
+            }
+        }
+        assertThat(checked).isPositive();
     }
 
     /** Throws a given exception once, in the code that handles a connection. */

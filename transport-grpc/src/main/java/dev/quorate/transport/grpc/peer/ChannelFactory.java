@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import io.grpc.Attributes;
@@ -89,6 +90,7 @@ final class ChannelFactory {
         if (unix) {
             builder.withOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, not supported here
         } else {
+            KeepAliveOptions.timers().forEach(timer -> builder.withOption(timer, TcpKeepAlive.SECONDS));
             builder.withOption(ChannelOption.TCP_NODELAY, true).localSocketPicker(new LocalSocketPicker() {
                 @Override
                 public @Nullable SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import io.grpc.Server;
@@ -59,6 +60,7 @@ final class PeerServer {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, not supported here
         } else {
             builder.withChildOption(ChannelOption.TCP_NODELAY, true);
+            KeepAliveOptions.timers().forEach(timer -> builder.withChildOption(timer, TcpKeepAlive.SECONDS));
         }
         if (url.tls() && tls != null) {
             builder.protocolNegotiator(new TlsNegotiator(SslContexts.server(tls), handshakes));

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
@@ -42,9 +43,6 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
     private static final int START_SECONDS_MAX = 10;
     private static final int STOP_SECONDS_MAX = 5;
     private static final long TICK_MILLIS = 500;
-
-    /** As in etcd. Detects clients that have lost power or network without closing their connection. */
-    private static final int TCP_KEEP_ALIVE_SECONDS = 30;
 
     /** Time limit for connections without a request. Streams are never idle, because heartbeats are sent on them. */
     private static final int IDLE_SECONDS_MAX = 300;
@@ -103,8 +101,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
                 .setIdleTimeout(IDLE_SECONDS_MAX)
                 .setReusePort(settings.sockets().reusePort())
                 .setHttp2ClearTextEnabled(false);
-        options.setTcpKeepAliveIdleSeconds(TCP_KEEP_ALIVE_SECONDS)
-                .setTcpKeepAliveIntervalSeconds(TCP_KEEP_ALIVE_SECONDS);
+        options.setTcpKeepAliveIdleSeconds(TcpKeepAlive.SECONDS).setTcpKeepAliveIntervalSeconds(TcpKeepAlive.SECONDS);
         PeerTls tls = settings.tls();
         if (url.tls() && tls != null) {
             new TlsOptions(tls.server(), tls.clientAuth(), tls.versions(), tls.cipherSuites()).enable(options);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.peer;
 
+import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.http.tls.TlsOptions;
 import dev.quorate.transport.peer.Nanos;
+import io.netty.util.NetUtil;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -21,9 +23,13 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +58,16 @@ final class PeerNetwork {
     private final @Nullable PeerTls tls;
     private final long dialTimeoutMillis;
     private final PeerSockets sockets;
+    private final Names names;
     private @Nullable HttpClient streams; // both are created on first use, because a single member needs neither
     private @Nullable HttpClient requests;
     private volatile boolean closed;
     private long refusalLoggedNanos = Nanos.now() - REFUSAL_INTERVAL_NANOS; // confined to the event loop
+
+    /** Resolver of host names. May block. */
+    interface Names {
+        InetAddress[] addressesOf(String host) throws UnknownHostException;
+    }
 
     /**
      * Starts the event loop.
@@ -63,6 +75,16 @@ final class PeerNetwork {
      * @param failed called with exceptions that no handler has caught
      */
     PeerNetwork(@Nullable PeerTls tls, long dialTimeoutNanos, PeerSockets sockets, Consumer<Throwable> failed) {
+        this(tls, dialTimeoutNanos, sockets, failed, InetAddress::getAllByName);
+    }
+
+    PeerNetwork(
+            @Nullable PeerTls tls,
+            long dialTimeoutNanos,
+            PeerSockets sockets,
+            Consumer<Throwable> failed,
+            Names names) {
+        this.names = names;
         this.tls = tls;
         this.sockets = sockets;
         vertx = Vertx.vertx(new VertxOptions()
@@ -83,8 +105,9 @@ final class PeerNetwork {
     }
 
     private HttpClientOptions options() {
-        return new HttpClientOptions()
-                .setTcpNoDelay(true)
+        HttpClientOptions options = new HttpClientOptions();
+        options.setTcpKeepAliveIdleSeconds(TcpKeepAlive.SECONDS).setTcpKeepAliveIntervalSeconds(TcpKeepAlive.SECONDS);
+        return options.setTcpNoDelay(true)
                 .setTcpKeepAlive(true)
                 .setTcpUserTimeout(TCP_USER_TIMEOUT_MILLIS)
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
@@ -159,12 +182,41 @@ final class PeerNetwork {
 
     /** Opens a request. Called on the event loop, where the future completes. */
     Future<HttpClientRequest> request(HttpClient client, PeerUrl url, HttpMethod method, String path) {
+        Function<SocketAddress, Future<HttpClientRequest>> open = server -> request(client, server, url, method, path);
+        Future<HttpClientRequest> first = open.apply(address(url));
+        if (url.isUnix() || NetUtil.createByteArrayFromIpAddressString(url.host()) != null) {
+            return first;
+        }
+        return first.recover(failure -> closed
+                ? first
+                : vertx.executeBlocking(() -> List.of(names.addressesOf(url.host())), false)
+                        .otherwise(List.of())
+                        .compose(all -> all.size() > 1 ? atAnyAddress(all, url.port(), open, first) : first));
+    }
+
+    /**
+     * Tries the addresses of a name in turn, after an attempt has failed. Vert.x connects only to one of them.
+     *
+     * @return the first success, or the last failure
+     */
+    private static <T> Future<T> atAnyAddress(
+            List<InetAddress> addresses, int port, Function<SocketAddress, Future<T>> open, Future<T> failed) {
+        Future<T> result = failed;
+        for (InetAddress address : addresses) {
+            SocketAddress server = SocketAddress.inetSocketAddress(port, address.getHostAddress());
+            result = result.recover(failure -> open.apply(server));
+        }
+        return result;
+    }
+
+    private Future<HttpClientRequest> request(
+            HttpClient client, SocketAddress server, PeerUrl url, HttpMethod method, String path) {
         if (closed) {
             return Future.failedFuture("the peer transport is closed");
         }
         return client.request(new RequestOptions()
                 .setMethod(method)
-                .setServer(address(url))
+                .setServer(server)
                 .setHost(url.isUnix() ? "localhost" : url.host())
                 .setPort(url.isUnix() ? 0 : url.port())
                 .setSsl(url.tls())

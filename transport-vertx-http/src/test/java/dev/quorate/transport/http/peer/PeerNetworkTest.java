@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.http.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.raft.spi.PeerSockets;
+import dev.quorate.raft.spi.PeerUrl;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.raft.spi.contract.KeepAliveTimers;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@Timeout(60)
+@EnabledOnOs(OS.LINUX) // has more than one loopback address
+class PeerNetworkTest {
+    @Test
+    void triesAllAddressesOfANameAndEnablesKeepAlive() throws Exception {
+        InetAddress[] addresses = {InetAddress.getLoopbackAddress(), InetAddress.getByAddress(new byte[] {127, 0, 0, 2})
+        };
+        PeerNetwork network = new PeerNetwork(
+                null, TimeUnit.SECONDS.toNanos(20), PeerSockets.DEFAULTS, failure -> {}, host -> addresses);
+        try (ServerSocket member = new ServerSocket(FreePort.next(), 10, addresses[1])) {
+            PeerUrl url = PeerUrl.of("http://localhost:" + member.getLocalPort());
+            Promise<HttpClientRequest> opened = Promise.promise();
+
+            network.execute(() -> network.request(network.requests(), url, HttpMethod.GET, "/")
+                    .onComplete(opened));
+
+            HttpClientRequest request =
+                    opened.future().toCompletionStage().toCompletableFuture().get();
+            assertThat(request.connection().remoteAddress().hostAddress()).isEqualTo("127.0.0.2");
+            KeepAliveTimers.assertDialled(member.getLocalPort());
+        } finally {
+            network.close();
+        }
+    }
+}
