@@ -2,6 +2,7 @@
 package dev.quorate.discovery;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.ctl.client.SrvLookup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +23,7 @@ final class ClientRecords {
             String name = "_etcd-client" + (scheme.equals("https") ? "-ssl" : "")
                     + (service.isEmpty() ? "" : "-" + service) + "._tcp." + domain;
             try {
-                for (String[] record : ServerRecords.records(name)) {
-                    endpoints.add(endpoint(scheme, record));
-                }
+                endpoints.addAll(SrvLookup.ofPlatform().endpoints(name, scheme));
             } catch (IOException e) {
                 problems.add(e.getMessage());
             }
@@ -33,12 +32,5 @@ final class ClientRecords {
             throw new IOException("dns lookup errors: " + String.join(" and ", problems));
         }
         return endpoints;
-    }
-
-    /** Converts priority, weight, port and target of a record. */
-    private static ServiceEndpoint endpoint(String scheme, String[] record) {
-        String host = record[3].endsWith(".") ? record[3].substring(0, record[3].length() - 1) : record[3];
-        return new ServiceEndpoint(
-                scheme, host, Integer.parseInt(record[2]), Integer.parseInt(record[0]), Integer.parseInt(record[1]));
     }
 }

@@ -1,28 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.discovery;
 
+import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.ctl.client.SrvLookup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import javax.naming.NameNotFoundException;
-import javax.naming.NamingEnumeration;
-import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Members from DNS: the SRV records {@code _etcd-server-ssl._tcp} and {@code _etcd-server._tcp} of a domain.
- *
- * <p>The DNS servers are those of the platform, unless the system property {@code java.naming.provider.url} names
- * others.
  *
  * @param domain the domain
  * @param service suffix of the service name; empty for none
@@ -64,16 +57,16 @@ record ServerRecords(String domain, String service, String name) {
         List<String> members = new ArrayList<>();
         String problem = "no such host";
         int others = 0;
-        for (String[] record : records(names + "._tcp." + domain)) {
-            String host = record[3].endsWith(".") ? record[3].substring(0, record[3].length() - 1) : record[3];
+        for (ServiceEndpoint record : SrvLookup.ofPlatform().endpoints(names + "._tcp." + domain, scheme)) {
+            String host = record.host();
             String ownScheme;
             try {
-                ownScheme = own.get(address(host, Integer.parseInt(record[2])));
+                ownScheme = own.get(address(host, record.port()));
             } catch (UnknownHostException e) {
                 problem = "lookup " + host + ": no such host";
                 continue;
             }
-            String url = scheme + "://" + host + ":" + record[2];
+            String url = record.url();
             if (ownScheme != null && !ownScheme.equals(scheme)) {
                 problem = "bootstrap at " + url + " from DNS for " + names.substring(1)
                         + " has scheme mismatch with expected peer " + ownScheme;
@@ -89,32 +82,5 @@ record ServerRecords(String domain, String service, String name) {
 
     private static String address(String host, int port) throws UnknownHostException {
         return InetAddress.getByName(host).getHostAddress() + ":" + port;
-    }
-
-    /**
-     * Returns priority, weight, port and target of each record. This use of JNDI is safe: the context is DNS, and only
-     * records are read.
-     */
-    @SuppressWarnings({"BanJNDI", "JdkObsolete"})
-    static List<String[]> records(String name) throws IOException {
-        Hashtable<String, String> environment = new Hashtable<>();
-        environment.put("java.naming.factory.initial", "com.sun.jndi.dns.DnsContextFactory");
-        List<String[]> records = new ArrayList<>();
-        try {
-            Attribute found = new InitialDirContext(environment)
-                    .getAttributes(name, new String[] {"SRV"})
-                    .get("SRV");
-            if (found != null) {
-                NamingEnumeration<?> all = found.getAll();
-                while (all.hasMore()) {
-                    records.add(String.valueOf(all.next()).split(" ", -1));
-                }
-            }
-            return records;
-        } catch (NameNotFoundException e) {
-            throw new IOException("lookup " + name + ": no such host", e);
-        } catch (NamingException e) {
-            throw new IOException("lookup " + name + ": " + e.getMessage(), e);
-        }
     }
 }
