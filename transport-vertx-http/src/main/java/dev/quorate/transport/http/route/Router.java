@@ -20,6 +20,7 @@ public final class Router {
     private static final int CONTENT_TOO_LARGE = 413;
 
     private final Map<String, Handler> routes = new HashMap<>();
+    private final int routeLengthMax;
 
     /**
      * Creates a router.
@@ -35,6 +36,7 @@ public final class Router {
                 }
             });
         }
+        routeLengthMax = routes.keySet().stream().mapToInt(String::length).max().orElse(0);
     }
 
     /**
@@ -88,18 +90,19 @@ public final class Router {
         return method.equals("GET") || method.equals("HEAD");
     }
 
+    /** Returns the handler of the longest matching route. Looks no further into the path than a route can reach. */
     private @Nullable Handler find(String path) {
         Handler exact = routes.get(path);
         if (exact != null) {
             return exact;
         }
-        for (int slash = path.lastIndexOf('/'); slash >= 0; slash = path.lastIndexOf('/', slash - 1)) {
-            Handler above = routes.get(path.substring(0, slash + 1));
-            if (above != null) {
-                return above;
-            }
+        Handler above = null;
+        for (int slash = 0;
+                slash >= 0 && slash < Math.min(routeLengthMax, path.length());
+                slash = path.indexOf('/', slash + 1)) {
+            above = routes.getOrDefault(path.substring(0, slash + 1), above);
         }
-        return null;
+        return above;
     }
 
     private static Reply replyTo(Throwable failure) {

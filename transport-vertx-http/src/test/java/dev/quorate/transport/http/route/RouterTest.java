@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.mutation.Mutations;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,15 @@ class RouterTest {
     @ValueSource(strings = {"/", "/exact/", "/exact/more", "/tre"})
     void returns404WithoutARoute(String target) {
         assertThat(get(target)).isEqualTo(Page.error(404, "404 page not found"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, 404", "/tree/below/, 200"})
+    void routesALongPathInProportionToItsSize(String start, int status) {
+        new Mutations(
+                        IOException.class,
+                        target -> assertThat(get(target).status()).isEqualTo(status))
+                .checkLargest(100_000, start, "a/", "a");
     }
 
     @Test
