@@ -3,6 +3,7 @@ package dev.quorate.api.transport;
 
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.platform.StallDetector;
 import org.apiguardian.api.API;
 
 /**
@@ -34,6 +35,14 @@ public interface HttpEndpoint {
      * @throws IllegalStateException if the endpoint is already running
      */
     void start(String localAddress, Services services, ListenerSettings settings, Metrics metrics);
+
+    /**
+     * Registers the threads of the running endpoint, so that health checks fail while one of them hangs. Called after
+     * each start. By default, nothing is registered.
+     *
+     * @param stalls monitors the threads
+     */
+    default void watchWorkers(StallDetector stalls) {}
 
     /** Stops the endpoint. */
     void stop();

@@ -114,7 +114,7 @@ final class GrpcListeners implements ApiTransport.Running {
         GrpcListeners listeners = new GrpcListeners(faults);
         try {
             listeners.openLoops(stalls);
-            HttpSide http = listeners.http(services, settings, metrics);
+            HttpSide http = listeners.http(services, settings, metrics, stalls);
             List<ServerServiceDefinition> definitions = listeners.intercepted(
                     listeners.definitions(services, settings, metrics), services, metrics, settings.monitoring());
             boolean separate = !settings.httpSettings().urls().isEmpty();
@@ -154,13 +154,19 @@ final class GrpcListeners implements ApiTransport.Running {
     }
 
     @SuppressWarnings("deprecation") // also finds implementations of the deprecated port
-    private HttpSide http(Services services, ListenerSettings settings, Metrics metrics) {
+    private HttpSide http(Services services, ListenerSettings settings, Metrics metrics, StallDetector stalls) {
         HttpSide side = ServiceLoader.load(HttpEndpoint.class)
                 .findFirst()
                 .or(() -> ServiceLoader.load(dev.quorate.api.face.HttpBranch.class)
                         .findFirst())
                 .<HttpSide>map(endpoint -> new HttpRelay(
-                        endpoint, address -> endpoint.start(address, services, settings, metrics), guardedPool, guard))
+                        endpoint,
+                        address -> {
+                            endpoint.start(address, services, settings, metrics);
+                            endpoint.watchWorkers(stalls);
+                        },
+                        guardedPool,
+                        guard))
                 .orElseGet(NoHttp::new);
         http = side;
         return side;

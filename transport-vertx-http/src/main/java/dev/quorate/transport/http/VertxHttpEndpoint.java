@@ -4,6 +4,7 @@ package dev.quorate.transport.http;
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.ListenerSettings;
@@ -13,6 +14,7 @@ import dev.quorate.transport.http.route.Router;
 import dev.quorate.transport.http.status.ProxyRoutes;
 import dev.quorate.transport.http.status.StatusRoutes;
 import dev.quorate.transport.http.v2.V2Routes;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -133,6 +135,14 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                         .requestHandler(request -> HttpExchange.serve(settings, request))
                         .listen(SocketAddress.domainSocketAddress(address)),
                 START_SECONDS_MAX);
+    }
+
+    @Override
+    public synchronized void watchWorkers(StallDetector stalls) {
+        if (vertx != null) {
+            Context loop = vertx.getOrCreateContext(); // there is only one event loop
+            stalls.watch("http_event_loop", task -> loop.runOnContext(now -> task.run()));
+        }
     }
 
     @Override
