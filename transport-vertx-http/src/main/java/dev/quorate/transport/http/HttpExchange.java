@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -88,7 +89,8 @@ final class HttpExchange {
                 && refusal(settings, request, connection) == null) {
             WebSocketExchange.open(settings, request, target(request), connection.caller());
         } else {
-            new HttpExchange(settings, request, connection).serve();
+            HttpExchange exchange = new HttpExchange(settings, request, connection);
+            exchange.guard(exchange::serve);
         }
     }
 
@@ -114,9 +116,13 @@ final class HttpExchange {
         for (String name : request.headers().names()) {
             headers.put(name, request.headers().getAll(name));
         }
+        HostAndPort authority = request.authority();
+        if (authority != null && !request.headers().contains("Host")) { // HTTP/2 has a pseudo-header instead
+            headers.put("Host", List.of(authority.toString()));
+        }
         settings.router()
                 .serve(request.method().name(), target(request), headers, requestBody, caller(), disconnected)
-                .whenComplete((reply, failure) -> loop.runOnContext(now -> reply(reply, failure)));
+                .whenComplete((reply, failure) -> loop.runOnContext(now -> guard(() -> reply(reply, failure))));
     }
 
     /** Returns the target of a request. For the gateway, it begins with {@code /v3/}. */
@@ -149,9 +155,34 @@ final class HttpExchange {
         } else if (reply instanceof Page page) {
             write(page);
         } else {
-            LOG.atWarn().addKeyValue("path", request.path()).setCause(failure).log("an HTTP request failed");
-            write(Page.error(INTERNAL_ERROR, "Internal Server Error"));
+            fail(failure);
         }
+    }
+
+    /** Runs a step of the exchange. Vert.x would only log its exception, and the client would wait forever. */
+    private void guard(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            allowedOrigin = null; // it may be the header that was refused
+            fail(e);
+        }
+    }
+
+    /** Ends the request with status 500, or cuts off a response that has begun. */
+    private void fail(@Nullable Throwable failure) {
+        boolean begun = response.headWritten();
+        LOG.atWarn()
+                .addKeyValue("path", request.path())
+                .setCause(failure)
+                .log(begun ? "an HTTP response was cut off" : "an HTTP request failed");
+        if (!begun && !response.closed()) {
+            response.headers().clear();
+            write(Page.error(INTERNAL_ERROR, "Internal Server Error"));
+        } else if (!response.ended()) {
+            response.reset();
+        }
+        disconnect();
     }
 
     private void write(Page page) {
@@ -189,14 +220,12 @@ final class HttpExchange {
     }
 
     private void write(ReplyStream stream) {
+        streamed = stream.body();
         writeHeaders(stream, false);
         if (HttpMethod.HEAD.equals(request.method())) {
-            stream.body().close();
-            response.end();
-            requestBody.close();
+            write(stream.body(), Bytes.EMPTY, null);
             return;
         }
-        streamed = stream.body();
         response.setChunked(true); // ignored for HTTP/1.0 and HTTP/2
         response.writeHead();
         pull(stream.body());
@@ -207,11 +236,12 @@ final class HttpExchange {
         if (response.writeQueueFull()) {
             response.drainHandler(drained -> {
                 response.drainHandler(null);
-                pull(body);
+                guard(() -> pull(body));
             });
             return;
         }
-        body.next().whenComplete((piece, failure) -> loop.runOnContext(now -> write(body, piece, failure)));
+        body.next()
+                .whenComplete((piece, failure) -> loop.runOnContext(now -> guard(() -> write(body, piece, failure))));
     }
 
     private void write(Body body, @Nullable Bytes piece, @Nullable Throwable failure) {
@@ -219,9 +249,7 @@ final class HttpExchange {
             return; // the client has disconnected
         }
         if (piece == null) {
-            LOG.atWarn().addKeyValue("path", request.path()).setCause(failure).log("an HTTP response was cut off");
-            response.reset();
-            disconnect();
+            fail(failure);
         } else if (piece.isEmpty()) {
             streamed = null;
             body.close();

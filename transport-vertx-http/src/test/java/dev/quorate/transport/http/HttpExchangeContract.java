@@ -25,6 +25,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,10 @@ abstract class HttpExchangeContract {
                 "/stream",
                         request -> CompletableFuture.completedFuture(
                                 new ReplyStream(200, Map.of("Content-Type", "application/json"), pieces)),
+                "/throw",
+                        request -> {
+                            throw new IllegalStateException("test");
+                        },
                 "/test",
                         request -> {
                             received.complete(request);
@@ -198,6 +203,62 @@ abstract class HttpExchangeContract {
 
         assertThat(body.toCompletionStage().toCompletableFuture()).failsWithin(30, TimeUnit.SECONDS);
         await(pieces.closed);
+    }
+
+    /** Returns the status of the response to a request for {@code /test}. */
+    private int status() {
+        return await(request("/test").send()).statusCode();
+    }
+
+    @Test
+    void returns500IfAPageCannotBeWritten() {
+        reply.complete(Page.empty().with("Location", "/a\nb"));
+
+        assertThat(status()).isEqualTo(500);
+    }
+
+    @Test
+    void returns500AndClosesAStreamWhoseHeadCannotBeWritten() {
+        reply.complete(new ReplyStream(200, Map.of("Location", "/a\nb"), pieces));
+
+        assertThat(status()).isEqualTo(500);
+        await(pieces.closed);
+    }
+
+    @Test
+    void returns500IfAHandlerThrows() {
+        assertThat(await(request("/throw").send()).statusCode()).isEqualTo(500);
+    }
+
+    @Test
+    void cutsOffAResponseWhoseStreamThrows() {
+        HttpClientRequest request = request("/test");
+        Future<Buffer> body = body(request);
+        request.end();
+        reply.complete(new ReplyStream(200, Map.of(), new Body() {
+            @Override
+            public CompletableFuture<Bytes> next() {
+                if (pieces.sent.get() > 0) {
+                    throw new IllegalStateException("test");
+                }
+                return pieces.next();
+            }
+
+            @Override
+            public void close() {
+                pieces.close();
+            }
+        }));
+
+        await(pieces.closed);
+        assertThat(await(body.map(false).otherwise(true))).as("cut off").isTrue();
+    }
+
+    @Test
+    void passesHostAndPortAsAHeader() {
+        request("/test").authority(HostAndPort.create("[::1]", 2379)).send();
+
+        assertThat(await(received).header("Host")).contains("[::1]:2379");
     }
 
     @Test
