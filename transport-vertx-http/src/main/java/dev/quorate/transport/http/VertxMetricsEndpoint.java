@@ -18,7 +18,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,9 +41,6 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
     private static final int STOP_SECONDS_MAX = 1;
     private static final int HANDSHAKE_SECONDS_MAX = 10;
     private static final int IDLE_SECONDS_MAX = 300;
-
-    /** A few probes and scrapers use the port. The limit keeps file descriptors free for clients of the member. */
-    private static final int CONNECTIONS_MAX = 256;
 
     /** Creates the endpoint; called by {@link java.util.ServiceLoader}. */
     public VertxMetricsEndpoint() {}
@@ -102,16 +97,19 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                             tls.protocols().cipherSuites())
                     .enable(options);
         }
-        AtomicInteger connections = new AtomicInteger();
+        MetricsConnections connections = new MetricsConnections();
         await(
                 settings.vertx()
                         .createHttpServer(options)
-                        .connectionHandler(connection -> limit(connection, connections))
+                        .connectionHandler(connections::opened)
                         .exceptionHandler(failure -> LOG.atLevel(
                                         FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
                                 .addKeyValue("error", TlsOptions.reasonOf(failure))
                                 .log("rejected connection on metrics endpoint"))
-                        .requestHandler(request -> HttpExchange.serve(settings, request))
+                        .requestHandler(request -> {
+                            connections.used(request);
+                            HttpExchange.serve(settings, request);
+                        })
                         .listen(
                                 url.isUnix()
                                         ? SocketAddress.domainSocketAddress(url.address())
@@ -119,13 +117,6 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 START_SECONDS_MAX,
                 "listen " + (url.isUnix() ? "unix " : "tcp ") + url.address());
         LOG.atInfo().addKeyValue("address", url).log("serving metrics");
-    }
-
-    private static void limit(HttpConnection connection, AtomicInteger connections) {
-        connection.closeHandler(closed -> connections.decrementAndGet());
-        if (connections.incrementAndGet() > CONNECTIONS_MAX) {
-            connection.close();
-        }
     }
 
     private static void await(Future<?> outcome, int secondsMax, String what) throws IOException {
