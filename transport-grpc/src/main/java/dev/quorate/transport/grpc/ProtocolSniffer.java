@@ -30,6 +30,9 @@ final class ProtocolSniffer {
     private static final int PRIORITY_BYTES = 5;
     private static final int FRAME_BYTES_MAX = 16_384;
 
+    /** Limit for the frames before the first request, which stay buffered and are read again after each packet. */
+    private static final int SKIPPED_BYTES_MAX = 65_536;
+
     private ProtocolSniffer() {}
 
     /**
@@ -45,7 +48,7 @@ final class ProtocolSniffer {
             byte type = in.getByte(at + 3);
             short flags = in.getUnsignedByte(at + 4);
             int body = at + FRAME_HEAD_BYTES;
-            if (length > FRAME_BYTES_MAX) {
+            if (length > FRAME_BYTES_MAX || at - in.readerIndex() > SKIPPED_BYTES_MAX) {
                 return Protocol.GRPC;
             }
             if (in.writerIndex() - body < length) {
@@ -65,9 +68,9 @@ final class ProtocolSniffer {
     }
 
     private static Protocol detect(ByteBuf frame, Http2Flags flags) {
-        int padding = flags.paddingPresent() ? frame.readUnsignedByte() : 0;
+        int padding = flags.paddingPresent() && frame.isReadable() ? frame.readUnsignedByte() : 0;
         int skipped = flags.priorityPresent() ? PRIORITY_BYTES : 0;
-        if (!flags.endOfHeaders() || frame.readableBytes() < padding + skipped) {
+        if (!flags.endOfHeaders() || !frame.isReadable() || frame.readableBytes() < padding + skipped) {
             return Protocol.GRPC;
         }
         frame.skipBytes(skipped);

@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.transport.grpc.ProtocolSniffer.Protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,7 +13,10 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ProtocolSnifferTest {
     private static final int END_HEADERS = 0x4;
@@ -81,5 +85,44 @@ class ProtocolSnifferTest {
         assertThat(ProtocolSniffer.detect(sent)).as("invalid headers").isEqualTo(Protocol.GRPC);
         sent.clear().writeBytes(preface.slice()).writeMedium(1 << 20).writeZero(6);
         assertThat(ProtocolSniffer.detect(sent)).as("too large a frame").isEqualTo(Protocol.GRPC);
+    }
+
+    @Test
+    void stopsWaitingForARequestAfterManyOtherFrames() {
+        for (int i = 0; i < 10_000; i++) {
+            frame(Http2FrameTypes.SETTINGS, 0, NOTHING);
+        }
+
+        assertThat(ProtocolSniffer.detect(sent)).isEqualTo(Protocol.GRPC);
+    }
+
+    @Test
+    void leavesAPaddedFrameWithoutContentToGrpc() {
+        frame(Http2FrameTypes.HEADERS, END_HEADERS | PADDED, NOTHING);
+
+        assertThat(ProtocolSniffer.detect(sent)).isEqualTo(Protocol.GRPC);
+    }
+
+    @Test
+    @Timeout(60)
+    void throwsNothingForMutationsAndLongInputs() throws Http2Exception {
+        String preface = sent.toString(StandardCharsets.ISO_8859_1);
+        frame(Http2FrameTypes.SETTINGS, 0, NOTHING);
+        String settings = sent.toString(StandardCharsets.ISO_8859_1).substring(preface.length());
+        ByteBuf padded = Unpooled.buffer()
+                .writeByte(3)
+                .writeZero(5)
+                .writeBytes(headers("text/plain"))
+                .writeZero(3);
+        frame(Http2FrameTypes.HEADERS, END_HEADERS | PADDED | PRIORITY, padded);
+        Mutations mutations = new Mutations(
+                IOException.class, // never thrown
+                input -> ProtocolSniffer.detect(Unpooled.wrappedBuffer(Mutations.bytes(preface + input))));
+
+        mutations.checkMutationsOf(sent.toString(StandardCharsets.ISO_8859_1).substring(preface.length()));
+        assertThat(mutations.checkLargest(1 << 20, "", settings, "")).isTrue();
+        // A frame of 16 KiB that repeats one indexed header
+        assertThat(mutations.checkLargest(9 + 16_384, "\0\100\0\1\4\0\0\0\1", "\220", ""))
+                .isTrue();
     }
 }
