@@ -115,6 +115,9 @@ public record MemberUrl(String scheme, String address, String path, String text)
         }
         int port = 0;
         for (char digit : address.substring(colon + 1).toCharArray()) {
+            if (!isDigit(digit)) { // the colon is part of the path of a socket
+                return -1;
+            }
             port = Math.min(10 * port + digit - '0', PORT_MAX + 1);
         }
         return port;

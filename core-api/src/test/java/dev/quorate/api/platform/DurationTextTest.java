@@ -4,7 +4,9 @@ package dev.quorate.api.platform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,5 +57,16 @@ class DurationTextTest {
         assertThatThrownBy(() -> DurationText.nanos("5q")).hasMessage("time: unknown unit \"q\" in duration \"5q\"");
         assertThatThrownBy(() -> DurationText.nanos("5\"\u00e9\t"))
                 .hasMessage("time: unknown unit \"\\\"\\xc3\\xa9\\x09\" in duration \"5\\\"\\xc3\\xa9\\x09\"");
+    }
+
+    @Test
+    @Timeout(60)
+    void throwsOnlyItsOwnExceptionForMutationsAndLongInputs() {
+        Mutations mutations = new Mutations(IllegalArgumentException.class, DurationText::parse);
+
+        mutations.checkMutationsOf("1h30m0.5s", "-9223372036854775808ns", ".25\u00b5s");
+        assertThat(mutations.checkLargest(1 << 17, "", "1ns", "")).isTrue();
+        assertThat(mutations.checkLargest(1 << 17, "0.", "9", "s")).isTrue();
+        assertThat(mutations.checkLargest(1 << 17, "", "9", "s")).isFalse();
     }
 }

@@ -4,8 +4,10 @@ package dev.quorate.api.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,5 +74,21 @@ class MemberUrlTest {
     void separatesHostAndPort(String url, String host, int port) {
         assertThat(MemberUrl.parse(url).host()).isEqualTo(host);
         assertThat(MemberUrl.parse(url).port()).isEqualTo(port);
+    }
+
+    @Test
+    @Timeout(60)
+    void throwsOnlyItsOwnExceptionForMutationsAndLongInputs() {
+        Mutations mutations = new Mutations(IllegalArgumentException.class, text -> {
+            MemberUrl url = MemberUrl.list(List.of(text)).get(0);
+            assertThat(url.address()).contains(url.host());
+            assertThat(url.port()).isBetween(-1, 65_536);
+        });
+
+        mutations.checkMutationsOf(
+                "http://u:p%41@host:2379", "https://[fe80::1.2.3.4%25eth0]:1?a#b", "unix://a:0", "unixs:///a:/%2f");
+        assertThat(mutations.checkLargest(1 << 17, "unix:///", "%41", "")).isTrue();
+        assertThat(mutations.checkLargest(1 << 17, "http://", "a", ":1")).isTrue();
+        assertThat(mutations.checkLargest(1 << 17, "http://[", "1:", "]:1")).isFalse();
     }
 }
