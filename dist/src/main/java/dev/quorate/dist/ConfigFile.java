@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -40,6 +44,7 @@ final class ConfigFile {
     private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");
     private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
     private static final String MERGE = "<<";
+    private static final int DEPTH_MAX = 32;
 
     private ConfigFile() {}
 
@@ -68,7 +73,25 @@ final class ConfigFile {
 
     private static Iterator<Node> documents(String text) {
         LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
+        refuseDeepNesting(settings, text);
         return new Compose(settings).composeAllFromString(text).iterator();
+    }
+
+    /** The library builds its tree by recursion, without a limit. */
+    private static void refuseDeepNesting(LoadSettings settings, String text) {
+        int depth = 0;
+        try {
+            for (Event event : new Parse(settings).parseString(text)) {
+                if (event instanceof CollectionEndEvent) {
+                    depth--;
+                } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
+                    throw new IllegalArgumentException(
+                            "lists and maps are nested deeper than " + DEPTH_MAX + " levels");
+                }
+            }
+        } catch (YamlEngineException e) {
+            // Reported when the tree is built, unless it is in a later document.
+        }
     }
 
     /**
@@ -257,7 +280,7 @@ final class ConfigFile {
                 return Tag.BOOL;
             }
             String digits = value.replace("_", "");
-            boolean number = value.matches("[-+0-9.].*")
+            boolean number = "-+0123456789.".indexOf(value.charAt(0)) >= 0
                     && (Values.integerOrNull(digits) != null
                             || FLOAT.matcher(digits).matches());
             return number ? Tag.INT : Tag.STR;

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the values of settings. Error messages are those of Go's flag package, where it has one. */
 final class Values {
-    private static final Pattern DECIMAL = Pattern.compile("0|[1-9](_?[0-9])*");
-    private static final Pattern HEXADECIMAL = Pattern.compile("0[xX](_?[0-9a-fA-F])+");
-    private static final Pattern BINARY = Pattern.compile("0[bB](_?[01])+");
-    private static final Pattern OCTAL = Pattern.compile("0[oO]?(_?[0-7])+");
+    private static final Pattern DECIMAL = Pattern.compile("0|[1-9](_?[0-9])*+");
+    private static final Pattern HEXADECIMAL = Pattern.compile("0[xX](_?[0-9a-fA-F])++");
+    private static final Pattern BINARY = Pattern.compile("0[bB](_?[01])++");
+    private static final Pattern OCTAL = Pattern.compile("0[oO]?(_?[0-7])++");
 
     private Values() {}
 
