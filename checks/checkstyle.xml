@@ -17,6 +17,11 @@
     <property name="files" value="[\\/]boot[\\/]MemberConfig\.java"/>
   </module>
 
+  <module name="RegexpMultiline">
+    <property name="format" value="String\.valueOf\([\w\s.()]*?getMessage\(\)\)"/>
+    <property name="message" value="This prints null for a failure without a message. Use FailureText.of."/>
+  </module>
+
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="70"/>

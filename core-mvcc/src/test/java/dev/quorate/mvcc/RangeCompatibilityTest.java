@@ -13,6 +13,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +73,7 @@ class RangeCompatibilityTest {
         try {
             response = fixture.store.range(request);
         } catch (EtcdException e) {
-            return String.valueOf(e.getMessage()).replace(' ', '_');
+            return FailureText.of(e).replace(' ', '_');
         }
         String kvs = response.kvs().stream()
                 .map(kv -> kv.key().toUtf8() + ":" + kv.createRevision() + ":" + kv.modRevision() + ":" + kv.version()

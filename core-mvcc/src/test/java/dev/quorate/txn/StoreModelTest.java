@@ -14,6 +14,7 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.Revision;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.mvcc.RevisionChanges;
@@ -204,7 +205,7 @@ class StoreModelTest {
         try {
             return question.get();
         } catch (EtcdException e) {
-            return String.valueOf(e.getMessage());
+            return FailureText.of(e);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.dist;
 
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.ReadinessNotifier;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
@@ -68,7 +69,7 @@ public final class Main {
                             ? LogRotation.Limits.parse(settings.get("log-rotation-config-json"))
                             : null);
         } catch (Settings.InvalidException e) {
-            return refuse(String.valueOf(e.getMessage()));
+            return refuse(FailureText.of(e));
         }
         Thread.setDefaultUncaughtExceptionHandler(Main::end);
         return serve(settings, arguments, environment, err);
@@ -96,7 +97,7 @@ public final class Main {
      * output. After an invalid flag, only the synopsis is printed.
      */
     private static int explain(Flags flags, Flags.UsageException e, PrintStream out, PrintStream err) {
-        String problem = String.valueOf(e.getMessage());
+        String problem = FailureText.of(e);
         if (e.exitCode() == FAILED) {
             return refuse(problem);
         }

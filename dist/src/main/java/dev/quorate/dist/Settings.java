@@ -7,6 +7,7 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.KeepAlive;
 import dev.quorate.api.url.IpAddresses;
@@ -196,7 +197,7 @@ final class Settings {
             throw new InvalidException(
                     switch (flag.type().split(" ", 2)[0]) {
                         case "urls" -> "unexpected error setting up " + key + ": " + e.getMessage();
-                        case "gates" -> String.valueOf(e.getMessage());
+                        case "gates" -> FailureText.of(e);
                         case "enum" -> "unexpected clusterState \"" + text + "\"";
                         default -> "invalid value \"" + text + "\" for " + key + ": " + e.getMessage();
                     });

@@ -2,6 +2,7 @@
 package dev.quorate.dist;
 
 import dev.quorate.api.platform.DurationText;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.IpAddresses;
 import dev.quorate.api.url.MemberUrl;
 import java.time.Duration;
@@ -152,7 +153,7 @@ final class Verification {
         try {
             settings.tlsProtocols();
         } catch (IllegalArgumentException e) {
-            throw new Settings.InvalidException(String.valueOf(e.getMessage()));
+            throw new Settings.InvalidException(FailureText.of(e));
         }
     }
 

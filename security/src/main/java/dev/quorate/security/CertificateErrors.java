@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.text.FailureText;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public final class CertificateErrors {
      * @param place origin of the certificate, such as {@code in ca.pem}
      */
     static String unreadable(String place, CertificateException failure) {
-        String reason = String.valueOf(failure.getMessage());
+        String reason = FailureText.of(failure);
         if (reason.contains("Empty issuer")) {
             return "x509: the certificate " + place + " has an issuer without a name, which Java does not support:"
                     + " give the authority or the self-signed certificate a subject, such as O=etcd,"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.NoSuchFileException;
@@ -74,7 +75,7 @@ final class FileKeys extends X509ExtendedKeyManager {
             reportedFailure = "";
             return remember(version);
         } catch (IOException e) {
-            String failure = String.valueOf(e.getMessage());
+            String failure = FailureText.of(e);
             if (!failure.equals(reportedFailure)) {
                 reportedFailure = failure;
                 LOG.atWarn()

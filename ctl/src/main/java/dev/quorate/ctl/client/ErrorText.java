@@ -3,6 +3,7 @@ package dev.quorate.ctl.client;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
 import java.util.Locale;
 import org.apiguardian.api.API;
 
@@ -18,7 +19,7 @@ public final class ErrorText {
      * @return the text
      */
     public static String of(EtcdException e) {
-        String text = String.valueOf(e.getMessage());
+        String text = FailureText.of(e);
         boolean known = text.startsWith("etcdserver: ")
                 && !text.equals(EtcdError.TIMEOUT_LEADER_TRANSFER.text())
                 && !text.equals(EtcdError.UNKNOWN_METHOD.text());

@@ -4,6 +4,7 @@ package dev.quorate.ctl.client;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -248,7 +249,7 @@ final class Http2Connection implements AutoCloseable {
     }
 
     private static String describe(Exception e) {
-        return e instanceof EOFException ? "EOF" : String.valueOf(e.getMessage());
+        return e instanceof EOFException ? "EOF" : FailureText.of(e);
     }
 
     /** Reads and handles a frame. Returns its type. */

@@ -4,6 +4,7 @@ package dev.quorate.ctl.cluster;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.MemberAddResponse;
 import dev.quorate.api.model.MemberListResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.ctl.client.ClusterCalls;
 import dev.quorate.ctl.io.Console;
@@ -104,7 +105,7 @@ final class MemberCommands {
         try {
             MemberUrl.list(list);
         } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         return list;
     }

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.cluster;
 
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.Console;
@@ -30,7 +31,7 @@ final class MoveLeaderCommand {
         try {
             target = Numbers.unsigned(arguments.text(0), 16);
         } catch (IllegalArgumentException e) {
-            throw ExitException.badArguments(String.valueOf(e.getMessage()));
+            throw ExitException.badArguments(FailureText.of(e));
         }
         Session session = Session.of(arguments, console);
         Deadline deadline = session.commandDeadline();

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.io;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -58,7 +59,7 @@ public final class ChildProcess {
                             .start()
                     : startWithShell(builder, words, wanted, changedByJvm);
         } catch (IOException e) {
-            Matcher reason = SYSTEM_ERROR.matcher(String.valueOf(e.getMessage()));
+            Matcher reason = SYSTEM_ERROR.matcher(FailureText.of(e));
             throw reason.find() ? cannotStart(program, reason.group(1).toLowerCase(Locale.ROOT)) : e;
         }
         return await(process);
@@ -75,7 +76,7 @@ public final class ChildProcess {
         try {
             find(command.get(0));
         } catch (IOException e) {
-            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         setEnvironment(builder, UserEnvironment.of(builder.environment()));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
+import dev.quorate.api.text.FailureText;
 import org.apiguardian.api.API;
 
 /**
@@ -53,7 +54,7 @@ public final class ExitException extends RuntimeException {
      * @return the message; may be empty
      */
     public String text() {
-        return String.valueOf(getMessage());
+        return FailureText.of(this);
     }
 
     /**

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.util.Locale;
 import org.apiguardian.api.API;
@@ -11,11 +12,11 @@ public final class OutputException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     OutputException(IOException cause) {
-        super(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT), cause);
+        super(FailureText.of(cause).toLowerCase(Locale.ROOT), cause);
     }
 
     /** Returns whether the reader has closed its end of a pipe. The JDK reports that only in the text. */
     public boolean isClosedPipe() {
-        return String.valueOf(getMessage()).contains("pipe");
+        return FailureText.of(this).contains("pipe");
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.kv;
 
 import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -29,7 +30,7 @@ final class CompactionCommand {
         try {
             revision = Numbers.signed(arguments.text(0), 10);
         } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         Session session = Session.of(arguments, console);
         new KvCalls(session.timedClient()).compact(new CompactionRequest(revision, arguments.bool("physical")));

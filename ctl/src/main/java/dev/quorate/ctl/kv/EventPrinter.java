@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.ChildProcess;
@@ -79,7 +80,7 @@ record EventPrinter(Console console, Display display, List<Bytes> program) {
             int code = ChildProcess.run(program, variables);
             problem = code == 0 ? "" : "exit status " + code;
         } catch (IOException e) {
-            problem = String.valueOf(e.getMessage());
+            problem = FailureText.of(e);
         }
         if (!problem.isEmpty()) {
             String words = program.stream().map(Quoted::of).collect(Collectors.joining(" ", "[", "]"));

@@ -4,6 +4,7 @@ package dev.quorate.ctl.kv;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.ByteText;
@@ -86,7 +87,7 @@ final class TxnCommand {
         try {
             return Comparisons.parse(line);
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            throw invalid(FailureText.of(e));
         }
     }
 
@@ -103,7 +104,7 @@ final class TxnCommand {
         try {
             words = Words.split(line);
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            throw invalid(FailureText.of(e));
         }
         if (words.size() < 2) {
             throw invalid("invalid txn compare request: " + ByteText.decode(line));
@@ -117,7 +118,7 @@ final class TxnCommand {
                 default -> throw new UsageException("unknown request");
             };
         } catch (UsageException e) {
-            console.err().println(String.valueOf(e.getMessage()));
+            console.err().println(FailureText.of(e));
             throw invalid("invalid txn request: " + ByteText.decode(line));
         }
     }

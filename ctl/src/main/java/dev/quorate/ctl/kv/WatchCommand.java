@@ -4,6 +4,7 @@ package dev.quorate.ctl.kv;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.ByteText;
@@ -150,7 +151,7 @@ final class WatchCommand {
         try {
             return Words.split(line);
         } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.INVALID_INPUT, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.INVALID_INPUT, FailureText.of(e));
         }
     }
 
@@ -163,7 +164,7 @@ final class WatchCommand {
             target = target(arguments, console);
             request = request(target.range(), arguments);
         } catch (UsageException e) {
-            throw ExitException.badArguments(String.valueOf(e.getMessage()));
+            throw ExitException.badArguments(FailureText.of(e));
         }
         Watcher watcher = new Watcher(client, request, true);
         watchers.add(watcher);

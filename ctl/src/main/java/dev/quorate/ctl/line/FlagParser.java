@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.line;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.text.Quoted;
 import java.util.ArrayList;
@@ -165,6 +166,6 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
             char letter = last.charAt(last.length() - 1);
             return "flag needs an argument: " + (last.startsWith("--") ? last : "'" + letter + "' in -" + letter);
         }
-        return String.valueOf(e.getMessage());
+        return FailureText.of(e);
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.line;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
@@ -137,7 +138,7 @@ public final class Program {
         } catch (NoSuchFileException e) {
             return fail(console, ExitException.FAILED, "open " + e.getFile() + ": no such file or directory");
         } catch (IOException e) {
-            return fail(console, ExitException.FAILED, String.valueOf(e.getMessage()));
+            return fail(console, ExitException.FAILED, FailureText.of(e));
         }
     }
 

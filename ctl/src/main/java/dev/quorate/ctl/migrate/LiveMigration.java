@@ -2,6 +2,7 @@
 package dev.quorate.ctl.migrate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -123,7 +124,7 @@ public final class LiveMigration {
             Thread.currentThread().interrupt();
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
         } catch (IllegalStateException e) {
-            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.ctl.offline;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.migrate.member.DamagedDataException;
@@ -42,7 +43,7 @@ final class Failures {
 
     /** Returns the message of a failure, with the error of the operating system if the message lacks it. */
     private static String describe(RuntimeException failure) {
-        String message = String.valueOf(failure.getMessage());
+        String message = FailureText.of(failure);
         Throwable root = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             root = cause;

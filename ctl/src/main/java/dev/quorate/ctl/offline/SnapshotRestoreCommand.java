@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -103,7 +104,7 @@ final class SnapshotRestoreCommand {
                     .normalized()
                     .members();
         } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         List<String> own = cluster.get(name);
         if (own == null) {

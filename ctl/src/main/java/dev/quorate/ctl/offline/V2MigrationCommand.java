@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.ChildProcess;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -152,7 +153,7 @@ final class V2MigrationCommand {
                     program.transform(nodes, keys);
                 } catch (IOException e) {
                     console.out().println("failed to transform keys");
-                    throw new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+                    throw new ExitException(ExitException.FAILED, FailureText.of(e));
                 }
             });
         }

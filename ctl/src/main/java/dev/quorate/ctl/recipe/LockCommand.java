@@ -4,6 +4,7 @@ package dev.quorate.ctl.recipe;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.ChildProcess;
@@ -75,7 +76,7 @@ final class LockCommand {
             int code = ChildProcess.run(arguments.bytesFrom(1), variables);
             failure = code == 0 ? null : new ExitException(code, "exit status " + code);
         } catch (IOException e) {
-            failure = new ExitException(ExitException.FAILED, String.valueOf(e.getMessage()));
+            failure = new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         boolean interrupted = Thread.interrupted(); // by Ctrl-C in the shell, which must not cancel the release
         try {

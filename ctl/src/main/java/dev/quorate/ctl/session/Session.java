@@ -2,6 +2,7 @@
 package dev.quorate.ctl.session;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.ErrorText;
@@ -136,9 +137,9 @@ public final class Session {
             console.resources().add(client::close);
             return client;
         } catch (IOException e) {
-            throw ExitException.badArguments(String.valueOf(e.getMessage()));
+            throw ExitException.badArguments(FailureText.of(e));
         } catch (IllegalArgumentException e) {
-            throw new ExitException(ExitException.BAD_CONNECTION, String.valueOf(e.getMessage()));
+            throw new ExitException(ExitException.BAD_CONNECTION, FailureText.of(e));
         } catch (EtcdException e) {
             throw new ExitException(ExitException.BAD_CONNECTION, ErrorText.of(e));
         }

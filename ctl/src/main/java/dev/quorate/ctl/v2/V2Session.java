@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.v2;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.ClientSettings.Certificates;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
@@ -58,7 +59,7 @@ final class V2Session {
                 servers.add(new Server(endpoint.getScheme() + "://" + address, address, client));
             }
         } catch (IOException | IllegalArgumentException e) {
-            console.err().println(String.valueOf(e.getMessage()));
+            console.err().println(FailureText.of(e));
             throw new ExitException(ExitException.FAILED, "");
         }
         if (arguments.bool("debug")) {
@@ -211,10 +212,10 @@ final class V2Session {
     private static String describe(Server server, IOException failure) {
         if (failure.getCause() instanceof ConnectException cause) {
             return "dial tcp " + server.address + ": connect: "
-                    + String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+                    + FailureText.of(cause).toLowerCase(Locale.ROOT);
         }
         return failure.getCause() instanceof SocketTimeoutException
                 ? "client: endpoint " + server.url + " exceeded header timeout"
-                : String.valueOf(failure.getMessage());
+                : FailureText.of(failure);
     }
 }

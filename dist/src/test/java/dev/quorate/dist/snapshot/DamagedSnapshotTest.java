@@ -9,6 +9,7 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class DamagedSnapshotTest {
             SnapshotRestore.of(file, target).storage("h2").run();
         } catch (SnapshotException e) {
             assertThat(target).as("%s, seed %d", number, seed).doesNotExist();
-            return String.valueOf(e.getMessage());
+            return FailureText.of(e);
         } catch (RuntimeException e) {
             throw new AssertionError("snapshot " + number + " of seed " + seed, e);
         }

@@ -14,6 +14,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.text.FailureText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,10 +151,7 @@ final class ClientWatches implements WatchStream {
             }
         }
         if (watcher == null || header == null) {
-            refuse(
-                    failure == null
-                            ? ""
-                            : String.valueOf(EtcdException.causeOf(failure).getMessage()));
+            refuse(failure == null ? "" : FailureText.of(EtcdException.causeOf(failure)));
         } else {
             offer(new WatchResponse(header, watcher.id, true, false, 0, "", false, Events.EMPTY));
             shared.join(watcher.target, watcher);

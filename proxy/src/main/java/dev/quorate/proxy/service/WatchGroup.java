@@ -6,6 +6,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.text.FailureText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -141,14 +142,7 @@ final class WatchGroup {
                 timer.schedule(this::connect, delay);
             } else {
                 onResponse(new WatchResponse(
-                        new ResponseHeader(0, 0, 0, 0),
-                        0,
-                        false,
-                        true,
-                        0,
-                        String.valueOf(cause.getMessage()),
-                        false,
-                        Events.EMPTY));
+                        new ResponseHeader(0, 0, 0, 0), 0, false, true, 0, FailureText.of(cause), false, Events.EMPTY));
             }
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.core;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.core.tracker.ConfChangeSequence;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfChangeSingle;
@@ -38,7 +39,7 @@ final class ConfChangeScript implements ScriptRunner {
                 default -> throw new ScriptException("unknown command");
             };
         } catch (ScriptException e) {
-            return String.valueOf(e.getMessage());
+            return FailureText.of(e);
         } finally {
             lastIndex++;
         }

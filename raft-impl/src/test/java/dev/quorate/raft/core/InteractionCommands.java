@@ -2,6 +2,7 @@
 package dev.quorate.raft.core;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfChangeSingle;
 import dev.quorate.raft.spi.ConfChangeV2;
@@ -29,9 +30,9 @@ final class InteractionCommands implements ScriptRunner {
             dispatch(block);
         } catch (ScriptException | MemoryStorage.StorageException e) {
             if (output.isQuiet()) {
-                return String.valueOf(e.getMessage());
+                return FailureText.of(e);
             }
-            output.print(String.valueOf(e.getMessage()));
+            output.print(FailureText.of(e));
         }
         String answer = output.take();
         return answer.isEmpty() ? "ok" : answer;

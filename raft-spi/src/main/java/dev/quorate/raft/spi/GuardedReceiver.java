@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.spi;
 
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class GuardedReceiver implements PeerTransport.Receiver {
      */
     public static boolean isOutOfDirectMemory(Throwable failure) {
         return failure instanceof OutOfMemoryError
-                && String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("direct");
+                && FailureText.of(failure).toLowerCase(Locale.ROOT).contains("direct");
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.quorate.api.model.MemberAddResponse;
 import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.membership.Membership;
@@ -113,7 +114,7 @@ final class ClusterService implements Cluster {
                                 "The total number of failed learner promotions (likely learner not ready) while this"
                                         + " member is leader.",
                                 "Reason",
-                                String.valueOf(EtcdException.causeOf(failure).getMessage()))
+                                FailureText.of(EtcdException.causeOf(failure)))
                         .add(1);
             }
         });

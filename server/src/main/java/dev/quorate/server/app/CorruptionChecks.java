@@ -9,6 +9,7 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.spi.PeerCallNames;
@@ -144,8 +145,7 @@ final class CorruptionChecks implements MemberHashes {
                 .toCompletableFuture()
                 .thenApply(answer -> PeerHash.decode(member.id(), member.peerUrls(), answer))
                 .exceptionally(failure -> {
-                    String reason =
-                            String.valueOf(EtcdException.causeOf(failure).getMessage());
+                    String reason = FailureText.of(EtcdException.causeOf(failure));
                     LOG.atWarn()
                             .addKeyValue("local-member-id", Long.toHexString(memberId()))
                             .addKeyValue("request", request.toUtf8())

@@ -8,6 +8,7 @@ import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import java.time.Duration;
@@ -111,7 +112,7 @@ final class HealthService implements Health {
     }
 
     private static String textOf(Throwable failure) {
-        return String.valueOf(EtcdException.causeOf(failure).getMessage());
+        return FailureText.of(EtcdException.causeOf(failure));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
@@ -102,7 +103,7 @@ final class LeaderCalls {
 
     private static <T> Optional<CompletableFuture<T>> finalResultOf(Task<T> task, Throwable failure) {
         return failure instanceof PeerCallException refused && refused.reason() == PeerCallException.Reason.REFUSED
-                ? task.finalResult().apply(String.valueOf(refused.getMessage()))
+                ? task.finalResult().apply(FailureText.of(refused))
                 : Optional.empty();
     }
 

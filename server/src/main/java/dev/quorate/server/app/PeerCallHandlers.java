@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.EtcdVersion;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
@@ -94,7 +95,7 @@ final class PeerCallHandlers {
         if (failure instanceof EtcdException known) {
             return PeerErrorMessages.messageOf(known);
         }
-        return String.valueOf(failure.getMessage());
+        return FailureText.of(failure);
     }
 
     private static CompletableFuture<Bytes> promote(HandlerServices services, Bytes request) {

@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class PeerErrorMessages {
                 return text.getValue();
             }
         }
-        return String.valueOf(failure.getMessage());
+        return FailureText.of(failure);
     }
 
     /**

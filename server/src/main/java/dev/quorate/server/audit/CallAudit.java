@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.text.FailureText;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ record CallAudit(AuditLog log, Caller caller, Function<Caller, String> users) {
             return "canceled";
         }
         return cause instanceof EtcdException
-                ? String.valueOf(cause.getMessage())
+                ? FailureText.of(cause)
                 : cause.getClass().getSimpleName();
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,7 @@ final class BackupRetention {
         } catch (RuntimeException e) {
             LOG.atWarn()
                     .addKeyValue("path", backup)
-                    .addKeyValue("error", String.valueOf(e.getMessage()))
+                    .addKeyValue("error", FailureText.of(e))
                     .log("cannot read a backup");
             return false;
         }

@@ -10,6 +10,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.config.BackupConfig;
 import java.io.IOException;
@@ -183,7 +184,7 @@ public final class BackupSchedule implements AutoCloseable {
             pause = due;
         } catch (IOException | RuntimeException e) {
             failures.add(1);
-            LOG.atError().addKeyValue("error", String.valueOf(e.getMessage())).log("failed to save a backup");
+            LOG.atError().addKeyValue("error", FailureText.of(e)).log("failed to save a backup");
         } finally {
             nextNanos = clock.monotonicNanos() + pause;
             running.set(false);

@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.server.config.ClientConfig;
@@ -116,7 +117,7 @@ final class ClientPorts implements AutoCloseable {
     }
 
     private static BootException failed(IOException cause) {
-        return new BootException(cause.getMessage() == null ? cause.toString() : cause.getMessage(), cause);
+        return new BootException(FailureText.of(cause), cause);
     }
 
     /** Returns the client URLs with the actual port numbers. */

@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.security.CredentialProvider;
 import dev.quorate.api.security.TokenSigner;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.app.Credentials;
 import dev.quorate.server.config.AuthConfig;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class CredentialSetup {
             return provider == null ? null : new Credentials(provider.passwords(), executor, signer);
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to create token provider");
-            throw new BootException(String.valueOf(e.getMessage()), e);
+            throw new BootException(FailureText.of(e), e);
         }
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
@@ -148,7 +149,7 @@ final class RemoteMembers {
                         ? PeerHash.decode(member.id(), member.peerUrls(), answer.body())
                         : PeerHash.failed(member.id(), member.peerUrls(), "cluster ID mismatch");
             } catch (CompletionException e) {
-                problem = String.valueOf(EtcdException.causeOf(e).getMessage());
+                problem = FailureText.of(EtcdException.causeOf(e));
                 LOG.atWarn()
                         .addKeyValue("requested-revision", revision)
                         .addKeyValue("remote-peer-endpoint", url)

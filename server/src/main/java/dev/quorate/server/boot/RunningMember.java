@@ -10,6 +10,7 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.transport.MetricsEndpoint;
@@ -141,9 +142,7 @@ public final class RunningMember implements AutoCloseable {
             return this;
         } catch (CompletionException e) {
             close();
-            throw e.getCause() instanceof BootException reason
-                    ? reason
-                    : new BootException(String.valueOf(e.getMessage()), e);
+            throw e.getCause() instanceof BootException reason ? reason : new BootException(FailureText.of(e), e);
         }
     }
 
@@ -191,7 +190,7 @@ public final class RunningMember implements AutoCloseable {
                 | UncheckedIOException
                 | IllegalArgumentException e) {
             running.close();
-            throw new BootException(String.valueOf(e.getMessage()), e);
+            throw new BootException(FailureText.of(e), e);
         } catch (RuntimeException e) {
             running.close();
             throw e;
@@ -338,7 +337,7 @@ public final class RunningMember implements AutoCloseable {
         try {
             parts.own(endpoint.start(urls, tls, restored.services(), metrics));
         } catch (IOException e) {
-            throw new BootException(String.valueOf(e.getMessage()), e);
+            throw new BootException(FailureText.of(e), e);
         }
         steps.completed("open metrics ports");
     }
@@ -422,7 +421,7 @@ public final class RunningMember implements AutoCloseable {
             peerPorts.close();
             return parts.own(assembly.startRaft(start.log(), log, limits, state));
         } catch (IOException e) {
-            throw new BootException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+            throw new BootException(FailureText.of(e), e);
         }
     }
 

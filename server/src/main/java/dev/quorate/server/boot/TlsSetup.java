@@ -7,6 +7,7 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.server.config.MemberConfig;
@@ -166,7 +167,7 @@ final class TlsSetup {
                             years,
                             clock.wallMillis());
         } catch (IOException e) {
-            throw new BootException(String.valueOf(e.getMessage()), e);
+            throw new BootException(FailureText.of(e), e);
         }
     }
 
@@ -186,7 +187,7 @@ final class TlsSetup {
                     .log("starting with " + side + " TLS");
             return tls;
         } catch (IOException e) {
-            throw new BootException(String.valueOf(e.getMessage()), e);
+            throw new BootException(FailureText.of(e), e);
         }
     }
 

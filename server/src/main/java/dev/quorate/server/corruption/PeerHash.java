@@ -2,6 +2,7 @@
 package dev.quorate.server.corruption;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.schema.HashRecord;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -35,7 +36,7 @@ public record PeerHash(
         try {
             return new PeerHash(memberId, urls, HashRecord.decode(json), "");
         } catch (IllegalArgumentException e) {
-            return failed(memberId, urls, String.valueOf(e.getMessage()));
+            return failed(memberId, urls, FailureText.of(e));
         }
     }
 

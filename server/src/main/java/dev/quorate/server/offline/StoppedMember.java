@@ -7,6 +7,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
@@ -146,7 +147,7 @@ public final class StoppedMember implements AutoCloseable {
             return Wal.read(dataDir.wal(), applied, 0)
                     .orElseThrow(() -> new StorageException(noLog(dataDir.wal()), null));
         } catch (WalDamagedException e) {
-            throw new StorageException(String.valueOf(e.getMessage()), e);
+            throw new StorageException(FailureText.of(e), e);
         }
     }
 

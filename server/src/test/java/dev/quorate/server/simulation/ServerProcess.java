@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.simulation.Crash;
@@ -74,7 +75,7 @@ final class ServerProcess extends SimulatedProcess {
         try {
             received.recover(store, disk.mark());
         } catch (SnapshotException e) {
-            throw world.rules().violated("a member restarts after a crash", this, String.valueOf(e.getMessage()));
+            throw world.rules().violated("a member restarts after a crash", this, FailureText.of(e));
         }
         replacing = false;
         PeerTransport transport = new Way(world.network().transport(this));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
+import dev.quorate.api.text.FailureText;
 import java.io.File;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ record Host(@Nullable Flock flock, String flockProblem, boolean renamesOpenFiles
         try {
             return new Host(Flock.load(), "", renames);
         } catch (LinkageError e) {
-            return new Host(null, String.valueOf(e.getMessage()), renames);
+            return new Host(null, FailureText.of(e), renames);
         }
     }
 }

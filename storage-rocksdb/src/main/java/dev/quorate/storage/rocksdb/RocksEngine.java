@@ -9,6 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -108,7 +109,7 @@ final class RocksEngine implements StorageEngine {
             opened = true;
             return engine;
         } catch (RocksDBException e) {
-            String text = String.valueOf(e.getMessage());
+            String text = FailureText.of(e);
             boolean used = text.contains("lock hold by current process") || text.contains("While lock file");
             throw new StorageException(
                     "cannot open the store in " + directory + ": "

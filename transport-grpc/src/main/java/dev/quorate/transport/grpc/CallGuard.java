@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -32,7 +33,7 @@ record CallGuard(FaultHandler faults) {
                 .log(shortage ? "out of direct memory for a response" : "call failed with an unexpected exception");
         Status status = shortage
                 ? Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: no memory is left for the response")
-                : Status.INTERNAL.withDescription(String.valueOf(cause.getMessage()));
+                : Status.INTERNAL.withDescription(FailureText.of(cause));
         try {
             call.close(status, new Metadata());
         } catch (IllegalStateException e) {
@@ -55,6 +56,6 @@ record CallGuard(FaultHandler faults) {
      */
     static boolean isLackOfDirectMemory(Throwable cause) {
         return cause instanceof OutOfMemoryError
-                && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("direct");
+                && FailureText.of(cause).toLowerCase(Locale.ROOT).contains("direct");
     }
 }

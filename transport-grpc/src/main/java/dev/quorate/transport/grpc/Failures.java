@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -56,7 +57,7 @@ final class Failures {
             return Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
         }
         LOG.warn("call failed with an unexpected exception", cause);
-        return Status.UNKNOWN.withDescription(String.valueOf(cause.getMessage()));
+        return Status.UNKNOWN.withDescription(FailureText.of(cause));
     }
 
     /**

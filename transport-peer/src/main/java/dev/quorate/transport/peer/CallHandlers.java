@@ -2,6 +2,7 @@
 package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls.Handler;
@@ -73,9 +74,9 @@ public final class CallHandlers {
         if (cause instanceof PeerCallException known) {
             return known.reason() == Reason.NOT_HANDLED
                     ? notHandled(name)
-                    : new PeerCallException(Reason.REFUSED, String.valueOf(cause.getMessage()));
+                    : new PeerCallException(Reason.REFUSED, FailureText.of(cause));
         }
         LOG.atWarn().addKeyValue("call", name).setCause(cause).log("call of another member failed");
-        return new PeerCallException(Reason.REFUSED, String.valueOf(cause.getMessage()));
+        return new PeerCallException(Reason.REFUSED, FailureText.of(cause));
     }
 }

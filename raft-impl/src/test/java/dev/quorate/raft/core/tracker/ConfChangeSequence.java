@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.core.tracker;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.ConfChangeSingle;
 import java.util.List;
 import java.util.function.Function;
@@ -52,7 +53,7 @@ public final class ConfChangeSequence {
             current = change.apply(new ConfChanger(current, LIMITS, lastIndex));
             return current.configuration() + "\n" + current.progress();
         } catch (ConfChangeException e) {
-            return String.valueOf(e.getMessage());
+            return FailureText.of(e);
         }
     }
 }

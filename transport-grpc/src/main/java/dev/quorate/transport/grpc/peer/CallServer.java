@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCallNames;
@@ -80,7 +81,7 @@ final class CallServer implements ServerCallHandler<EncodedMessage, EncodedMessa
                             boolean notHandled =
                                     failure instanceof PeerCallException known && known.reason() == Reason.NOT_HANDLED;
                             reject((notHandled ? Status.UNIMPLEMENTED : Status.FAILED_PRECONDITION)
-                                    .withDescription(String.valueOf(failure.getMessage())));
+                                    .withDescription(FailureText.of(failure)));
                         }
                     }));
         }

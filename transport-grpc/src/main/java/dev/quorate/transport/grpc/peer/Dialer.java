@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerUrl;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -88,7 +89,7 @@ final class Dialer {
                     if (failure == null) {
                         next.dial(addresses, 0);
                     } else {
-                        next.failed(String.valueOf(failure.getMessage()), false);
+                        next.failed(FailureText.of(failure), false);
                     }
                 }));
     }
@@ -217,8 +218,7 @@ final class Dialer {
         /** The operating system refuses connections to a process that has ended, but not to one that hangs. */
         private static boolean isRefusedConnection(@Nullable Throwable failure) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ConnectException
-                        && String.valueOf(cause.getMessage()).contains("Connection refused")) {
+                if (cause instanceof ConnectException && FailureText.of(cause).contains("Connection refused")) {
                     return true;
                 }
             }

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.GuardedReceiver;
 import io.grpc.Status;
 
@@ -70,7 +71,7 @@ final class PeerStream implements FrameReader.KeepAliveListener {
             if (!GuardedReceiver.isOutOfDirectMemory(e)) {
                 throw e;
             }
-            fail(Status.RESOURCE_EXHAUSTED.withDescription(String.valueOf(e.getMessage())));
+            fail(Status.RESOURCE_EXHAUSTED.withDescription(FailureText.of(e)));
         }
     }
 

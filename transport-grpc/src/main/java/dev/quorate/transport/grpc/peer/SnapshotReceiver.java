@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.peer;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -68,7 +69,7 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
         try {
             read(new ProtoReader(chunk.bytes()));
         } catch (MalformedProtoException e) {
-            warn("failed to decode Raft message", String.valueOf(e.getMessage()));
+            warn("failed to decode Raft message", FailureText.of(e));
             content.abort("malformed data");
             close(Status.INVALID_ARGUMENT.withDescription("failed to decode raft message (" + e.getMessage() + ")"));
         }

@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
@@ -77,7 +78,7 @@ class PeerServiceTest {
             try {
                 snapshots.add(Bytes.wrap(content.readAllBytes()).toUtf8());
             } catch (IOException e) {
-                snapshots.add(String.valueOf(e.getMessage()));
+                snapshots.add(FailureText.of(e));
                 throw e;
             }
         }

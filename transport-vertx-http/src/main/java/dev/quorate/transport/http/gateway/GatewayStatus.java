@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -33,9 +34,9 @@ record GatewayStatus(StatusCode code, String message) {
             throw error;
         }
         if (cause instanceof EtcdException known) {
-            return new GatewayStatus(known.code(), String.valueOf(known.getMessage()));
+            return new GatewayStatus(known.code(), FailureText.of(known));
         } else if (cause instanceof JsonException || cause instanceof MalformedProtoException) {
-            return new GatewayStatus(StatusCode.INVALID_ARGUMENT, String.valueOf(cause.getMessage()));
+            return new GatewayStatus(StatusCode.INVALID_ARGUMENT, FailureText.of(cause));
         } else if (cause instanceof TimeoutException) {
             return new GatewayStatus(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded");
         } else if (cause instanceof CancellationException || cause instanceof IOException) { // the client is gone
@@ -44,7 +45,7 @@ record GatewayStatus(StatusCode code, String message) {
             return new GatewayStatus(StatusCode.UNAVAILABLE, "etcdserver: server stopped");
         }
         LOG.warn("a gateway request failed with an unexpected exception", cause);
-        return new GatewayStatus(StatusCode.UNKNOWN, String.valueOf(cause.getMessage()));
+        return new GatewayStatus(StatusCode.UNKNOWN, FailureText.of(cause));
     }
 
     /** Returns the code for a failure. */

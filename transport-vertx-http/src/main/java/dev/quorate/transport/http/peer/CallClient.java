@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
@@ -69,9 +70,7 @@ final class CallClient {
                         } else if (urlIndex + 1 < urls.size()) {
                             connect(urlIndex + 1);
                         } else {
-                            fail(
-                                    Reason.UNREACHABLE,
-                                    String.valueOf(request.cause().getMessage()));
+                            fail(Reason.UNREACHABLE, FailureText.of(request.cause()));
                         }
                     });
         }
@@ -87,7 +86,7 @@ final class CallClient {
             Buffer body = PeerResponses.buffer(path.requestInPath() ? Bytes.EMPTY : argument);
             request.send(body).onComplete(response -> {
                 if (response.failed()) {
-                    fail(Reason.UNKNOWN_OUTCOME, String.valueOf(response.cause().getMessage()));
+                    fail(Reason.UNKNOWN_OUTCOME, FailureText.of(response.cause()));
                 } else {
                     readBody(request, response.result());
                 }
@@ -104,7 +103,7 @@ final class CallClient {
                     body.appendBuffer(chunk);
                 }
             });
-            response.exceptionHandler(failure -> fail(Reason.UNKNOWN_OUTCOME, String.valueOf(failure.getMessage())));
+            response.exceptionHandler(failure -> fail(Reason.UNKNOWN_OUTCOME, FailureText.of(failure)));
             response.endHandler(none -> complete(response, body));
         }
 

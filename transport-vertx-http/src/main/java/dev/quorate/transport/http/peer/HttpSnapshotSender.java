@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerUrl;
@@ -102,7 +103,7 @@ final class HttpSnapshotSender extends SnapshotSender {
             return result.get(secondsMax, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new IOException(String.valueOf(cause.getMessage()), cause);
+            throw new IOException(FailureText.of(cause), cause);
         } catch (TimeoutException e) {
             throw new IOException("no progress for " + secondsMax + " s", e);
         }

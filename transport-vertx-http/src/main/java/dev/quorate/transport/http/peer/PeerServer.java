@@ -4,6 +4,7 @@ package dev.quorate.transport.http.peer;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -305,7 +306,7 @@ final class PeerServer {
                                 && known.reason() == PeerCallException.Reason.NOT_HANDLED) {
                             PeerResponses.text(response, PeerResponses.NOT_FOUND, PeerResponses.PAGE_NOT_FOUND);
                         } else {
-                            PeerResponses.callFailed(response, call, String.valueOf(failure.getMessage()));
+                            PeerResponses.callFailed(response, call, FailureText.of(failure));
                         }
                     }));
         });

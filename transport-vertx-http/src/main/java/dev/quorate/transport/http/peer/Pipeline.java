@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
@@ -62,7 +63,7 @@ final class Pipeline {
                     if (result.failed()) {
                         peer.connectionFailed(result.cause());
                         peer.picker().unreachable(url);
-                        peer.postFailed(String.valueOf(result.cause().getMessage()));
+                        peer.postFailed(FailureText.of(result.cause()));
                     } else if (!result.result().isEmpty()) {
                         peer.picker().unreachable(url);
                         peer.postFailed(result.result());

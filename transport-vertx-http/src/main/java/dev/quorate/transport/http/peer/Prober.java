@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.peer;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;
@@ -73,7 +74,7 @@ final class Prober {
                     busy = false;
                     if (result.failed()) {
                         peer.connectionFailed(result.cause());
-                        failed(String.valueOf(result.cause().getMessage()));
+                        failed(FailureText.of(result.cause()));
                     } else {
                         healthy = true;
                     }

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.transport.peer.SnapshotInputStream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,7 +25,7 @@ final class SnapshotBody extends SnapshotInputStream {
     void start() {
         request.handler(this::receive);
         request.endHandler(none -> complete());
-        request.exceptionHandler(failure -> abort(String.valueOf(failure.getMessage())));
+        request.exceptionHandler(failure -> abort(FailureText.of(failure)));
         request.resume();
     }
 

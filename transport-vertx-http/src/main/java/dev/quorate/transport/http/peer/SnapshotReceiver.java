@@ -3,6 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -73,7 +74,7 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
         try {
             message = readMessage();
         } catch (IOException | MalformedProtoException e) {
-            warn("failed to decode Raft message", 0, String.valueOf(e.getMessage()));
+            warn("failed to decode Raft message", 0, FailureText.of(e));
             respond(PeerResponses.BAD_REQUEST, "failed to decode raft message (" + e.getMessage() + ")");
             return;
         }

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import io.vertx.core.Promise;
@@ -102,7 +103,7 @@ final class StreamReader {
                         if (isRefusedConnection(response.cause())) {
                             peer.connectionRefused(url);
                         }
-                        dialFailed(url, String.valueOf(response.cause().getMessage()));
+                        dialFailed(url, FailureText.of(response.cause()));
                     } else {
                         handleResponse(url, response.result());
                     }
@@ -127,8 +128,7 @@ final class StreamReader {
 
     /** The operating system refuses connections to a process that has ended, but not to one that hangs. */
     private static boolean isRefusedConnection(Throwable cause) {
-        return cause instanceof ConnectException
-                && String.valueOf(cause.getMessage()).contains("Connection refused");
+        return cause instanceof ConnectException && FailureText.of(cause).contains("Connection refused");
     }
 
     private void handleResponse(PeerUrl url, HttpClientResponse response) {
@@ -197,7 +197,7 @@ final class StreamReader {
             request = null; // the connection was returned to the pool
             streamLost("EOF");
         });
-        response.exceptionHandler(failure -> streamLost(String.valueOf(failure.getMessage())));
+        response.exceptionHandler(failure -> streamLost(FailureText.of(failure)));
         peer.readerConnected();
     }
 
@@ -212,7 +212,7 @@ final class StreamReader {
         } catch (MalformedProtoException e) {
             peer.receiveFailed();
             peer.receive(decoder.take());
-            streamLost(String.valueOf(e.getMessage()));
+            streamLost(FailureText.of(e));
         } catch (RuntimeException | Error e) {
             LOG.atError()
                     .addKeyValue("remote-peer-id", Long.toHexString(peer.id()))

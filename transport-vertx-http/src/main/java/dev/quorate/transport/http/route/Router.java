@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.route;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.text.FailureText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public final class Router {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof BodyTooLargeException tooLarge) {
-            return Page.error(CONTENT_TOO_LARGE, String.valueOf(tooLarge.getMessage()));
+            return Page.error(CONTENT_TOO_LARGE, FailureText.of(tooLarge));
         }
         throw failure instanceof CompletionException known ? known : new CompletionException(failure);
     }

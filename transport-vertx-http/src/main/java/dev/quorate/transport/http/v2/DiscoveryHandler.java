@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.MemberListResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.keys.v2.Content;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -46,7 +47,7 @@ final class DiscoveryHandler implements Handler {
                     .getOrDefault(SIZE, SIZE_DEFAULT)
                     .toUtf8();
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedFuture(Page.error(BAD_REQUEST, String.valueOf(e.getMessage())));
+            return CompletableFuture.completedFuture(Page.error(BAD_REQUEST, FailureText.of(e)));
         }
         if (!size.matches("[1-9][0-9]{0,3}")) {
             return CompletableFuture.completedFuture(Page.error(BAD_REQUEST, "size must be a number from 1 to 9999"));

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Query;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ final class Form {
             values.putAll(body.firstValues(NAMES));
             query.refuseSemicolons().firstValues(NAMES).forEach(values::putIfAbsent);
         } catch (IllegalArgumentException e) {
-            throw new RequestException(RequestError.INVALID_FORM, String.valueOf(e.getMessage()));
+            throw new RequestException(RequestError.INVALID_FORM, FailureText.of(e));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.keys.v2.Action;
 import dev.quorate.keys.v2.Condition;
 import dev.quorate.keys.v2.KeyEvent;
@@ -178,7 +179,7 @@ final class KeysHandler implements Handler {
         } else if (failure instanceof EtcdException known) {
             request = ErrorPages.isDenied(known)
                     ? new RequestException(RequestError.UNAUTHORIZED, "Insufficient credentials")
-                    : new RequestException(RequestError.INTERNAL, String.valueOf(known.getMessage()));
+                    : new RequestException(RequestError.INTERNAL, FailureText.of(known));
         } else {
             throw new IllegalStateException("a request for a key failed", failure);
         }

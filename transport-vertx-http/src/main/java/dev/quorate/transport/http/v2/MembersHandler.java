@@ -11,6 +11,7 @@ import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -195,7 +196,7 @@ final class MembersHandler implements Handler {
                 }
                 return MemberUrl.list(urls).stream().map(MemberUrl::text).toList();
             } catch (IOException | IllegalArgumentException e) {
-                throw new Refusal(BAD_REQUEST, String.valueOf(e.getMessage()));
+                throw new Refusal(BAD_REQUEST, FailureText.of(e));
             }
         });
     }
