@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.SrvLookup;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -38,7 +39,7 @@ final class SrvRecords {
             SrvLookup.ofPlatform().endpoints(name, scheme).forEach(endpoint -> endpoints.add(endpoint.url()));
             return "";
         } catch (IOException e) {
-            return String.valueOf(e.getMessage());
+            return FailureText.of(e);
         }
     }
 }
