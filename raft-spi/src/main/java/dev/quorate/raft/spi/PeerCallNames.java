@@ -19,6 +19,22 @@ public final class PeerCallNames {
     /** Promotes a learner. The request is its id in decimal digits; the response is the new member list in JSON. */
     public static final String PROMOTE = "promote";
 
+    /**
+     * Promotes a learner with the permissions of a client. The request is the id in decimal digits, a space, and the
+     * token of the client, which may be empty. The response is that of {@link #PROMOTE}. In etcd's protocol it is the
+     * same request, with the header {@code Authorization}.
+     */
+    public static final String PROMOTE_AS = "promote-as";
+
+    /**
+     * Checks whether a learner may be promoted, and changes nothing. The request is that of {@link #PROMOTE}; the
+     * response is empty. etcd does not support this call.
+     */
+    public static final String CHECK_PROMOTION = "check-promotion";
+
+    /** Start of the error text of a promotion whose caller lacks the permission. The reason follows. */
+    public static final String PROMOTION_DENIED = "promotion denied: ";
+
     /** Renews a lease. {@code etcdserverpb.LeaseKeepAliveRequest} and {@code LeaseKeepAliveResponse}. */
     public static final String KEEP_ALIVE = "keep-alive";
 

@@ -54,6 +54,11 @@ final class Access {
         return caller.address();
     }
 
+    /** Returns the token that identifies the caller; empty if there is none, or if the caller needs no permissions. */
+    String token() {
+        return isOpen() || caller.trusted() ? "" : caller.token();
+    }
+
     /** Proposes a command with the identity of the caller. */
     <R> CompletableFuture<R> propose(Command<R> command) {
         if (!state().enabled()) {

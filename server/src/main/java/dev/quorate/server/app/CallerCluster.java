@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}.
  */
-record CallerCluster(Cluster cluster, Access access) implements Cluster {
+record CallerCluster(ClusterService cluster, Access access) implements Cluster {
     @Override
     public CompletableFuture<MemberListResponse> memberList(boolean linearizable) {
         return access.asUser(() -> cluster.memberList(linearizable));
@@ -40,6 +40,6 @@ record CallerCluster(Cluster cluster, Access access) implements Cluster {
 
     @Override
     public CompletableFuture<MemberListResponse> memberPromote(long id) {
-        return access.asAdmin(() -> cluster.memberPromote(id));
+        return access.asAdmin(() -> cluster.memberPromote(id, access.token()));
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs operations that only the leader can execute: locally if this member is the leader, otherwise by a call to the
@@ -73,10 +74,19 @@ final class LeaderCalls {
      * leader is known at that time.
      */
     <T> CompletableFuture<T> run(Task<T> task) {
-        return attempt(task, clock.monotonicNanos() + timeoutNanos);
+        return run(task, null);
     }
 
-    private <T> CompletableFuture<T> attempt(Task<T> task, long deadlineNanos) {
+    /**
+     * Runs an operation whose call the leader may not know.
+     *
+     * @param fallback replaces the operation if the leader has no handler for its call; null to retry
+     */
+    <T> CompletableFuture<T> run(Task<T> task, @Nullable Task<T> fallback) {
+        return attempt(task, fallback, clock.monotonicNanos() + timeoutNanos);
+    }
+
+    private <T> CompletableFuture<T> attempt(Task<T> task, @Nullable Task<T> fallback, long deadlineNanos) {
         long remainingNanos = deadlineNanos - clock.monotonicNanos();
         long leader = leaders.leaderId();
         boolean known = membership.member(leader) != null;
@@ -88,17 +98,24 @@ final class LeaderCalls {
             return task.local()
                     .get()
                     .exceptionallyCompose(failure -> isNotLeader(failure)
-                            ? retry(task, deadlineNanos)
+                            ? retry(task, fallback, deadlineNanos)
                             : CompletableFuture.failedFuture(EtcdException.causeOf(failure)));
         } else if (!known) {
-            return retry(task, deadlineNanos);
+            return retry(task, fallback, deadlineNanos);
         }
         long waitNanos = task.idempotent() ? Math.min(remainingNanos, callNanos) : remainingNanos;
         return calls.call(leader, task.name(), task.request(), waitNanos)
                 .toCompletableFuture()
                 .thenApply(task.decode())
-                .exceptionallyCompose(failure -> finalResultOf(task, EtcdException.causeOf(failure))
-                        .orElseGet(() -> retry(task, deadlineNanos)));
+                .exceptionallyCompose(failure -> fallback != null && isNotHandled(failure)
+                        ? attempt(fallback, null, deadlineNanos)
+                        : finalResultOf(task, EtcdException.causeOf(failure))
+                                .orElseGet(() -> retry(task, fallback, deadlineNanos)));
+    }
+
+    static boolean isNotHandled(Throwable failure) {
+        return EtcdException.causeOf(failure) instanceof PeerCallException known
+                && known.reason() == PeerCallException.Reason.NOT_HANDLED;
     }
 
     private static <T> Optional<CompletableFuture<T>> finalResultOf(Task<T> task, Throwable failure) {
@@ -107,8 +124,8 @@ final class LeaderCalls {
                 : Optional.empty();
     }
 
-    private <T> CompletableFuture<T> retry(Task<T> task, long deadlineNanos) {
-        return delays.afterMillis(RETRY_MILLIS).thenCompose(over -> attempt(task, deadlineNanos));
+    private <T> CompletableFuture<T> retry(Task<T> task, @Nullable Task<T> fallback, long deadlineNanos) {
+        return delays.afterMillis(RETRY_MILLIS).thenCompose(over -> attempt(task, fallback, deadlineNanos));
     }
 
     static boolean isNotLeader(Throwable failure) {

@@ -105,24 +105,27 @@ final class MembershipChanges {
     }
 
     /**
-     * Promotes a learner to a voter if this member is the leader.
+     * Checks whether a learner may become a voter.
      *
-     * @return the members; fails with {@code NOT_LEADER} on other members
+     * @return fails with {@code NOT_LEADER} unless this member is the leader
      */
-    CompletableFuture<List<Member>> promote(long id) {
+    CompletableFuture<Void> checkPromotion(long id) {
         return catchUp.await().thenCompose(reached -> consensus.progress()).thenCompose(progress -> {
             EtcdException error = validatePromote(id, progress);
-            if (error != null) {
-                return error.is(EtcdError.NOT_LEADER)
-                        ? CompletableFuture.failedFuture(error)
-                        : rejected("rejecting member promote request", id, error);
+            if (error == null) {
+                return CompletableFuture.completedFuture(null);
             }
-            Member learner = new Member(id, "", List.of(), List.of(), false);
-            return propose(
-                    ConfChange.Type.ADD_NODE,
-                    id,
-                    MemberRecords.encodeContext(new MemberRecords.Context(learner, true)));
+            return error.is(EtcdError.NOT_LEADER)
+                    ? CompletableFuture.failedFuture(error)
+                    : rejected("rejecting member promote request", id, error);
         });
+    }
+
+    /** Proposes a promotion that the leader has checked. */
+    CompletableFuture<List<Member>> promote(long id) {
+        Member learner = new Member(id, "", List.of(), List.of(), false);
+        return propose(
+                ConfChange.Type.ADD_NODE, id, MemberRecords.encodeContext(new MemberRecords.Context(learner, true)));
     }
 
     private @Nullable EtcdException validatePromote(long id, List<MemberProgress> progress) {

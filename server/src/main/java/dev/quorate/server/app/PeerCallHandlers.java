@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.model.Member;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
@@ -14,11 +15,15 @@ import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles calls from other members. The handlers are registered before the transport starts to listen. Calls that need
@@ -27,20 +32,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/etcdhttp/peer.go}, {@code server/lease/leasehttp/http.go}.
  */
 final class PeerCallHandlers {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerCallHandlers.class);
+
     private final Membership membership;
     private volatile @Nullable HandlerServices handlerServices;
 
     /**
      * Services that the handlers use.
      *
-     * @param cluster promotes learners
+     * @param promotions promotes learners
      * @param leases renews leases and returns their remaining TTL
      * @param catchUp waits until committed entries are applied
      * @param maintenance hashes the store
      * @param reads executes linearizable reads
      */
     record HandlerServices(
-            ClusterService cluster,
+            Promotions promotions,
             LeaseService leases,
             ApplyCatchUp catchUp,
             MaintenanceService maintenance,
@@ -51,6 +58,8 @@ final class PeerCallHandlers {
         calls.handle(PeerCallNames.MEMBERS, request -> completed(MemberRecords.encodeAll(membership.members())));
         calls.handle(PeerCallNames.VERSION, request -> completed(versions().encode()));
         calls.handle(PeerCallNames.PROMOTE, request -> serve(services -> promote(services, request)));
+        calls.handle(PeerCallNames.PROMOTE_AS, request -> serve(services -> promoteAs(services, request)));
+        calls.handle(PeerCallNames.CHECK_PROMOTION, request -> serve(services -> checkPromotion(services, request)));
         calls.handle(PeerCallNames.KEEP_ALIVE, request -> serve(services -> keepAlive(services, request)));
         calls.handle(PeerCallNames.TIME_TO_LIVE, request -> serve(services -> timeToLive(services, request)));
         calls.handle(PeerCallNames.HASH_KV, request -> serve(services -> hash(services, request)));
@@ -99,13 +108,41 @@ final class PeerCallHandlers {
     }
 
     private static CompletableFuture<Bytes> promote(HandlerServices services, Bytes request) {
+        return withId(request.toUtf8(), id -> promoted(id, services.promotions().serveWithoutCaller(id)));
+    }
+
+    private static CompletableFuture<Bytes> promoteAs(HandlerServices services, Bytes request) {
+        String[] parts = request.toUtf8().split(" ", 2);
+        String token = parts.length > 1 ? parts[1] : "";
+        return withId(parts[0], id -> promoted(id, services.promotions().serve(id, token)));
+    }
+
+    private static CompletableFuture<Bytes> checkPromotion(HandlerServices services, Bytes request) {
+        return withId(request.toUtf8(), id -> services.promotions().check(id).thenApply(permitted -> Bytes.EMPTY));
+    }
+
+    private static CompletableFuture<Bytes> withId(String number, LongFunction<CompletableFuture<Bytes>> answer) {
         long id;
         try {
-            id = Long.parseUnsignedLong(request.toUtf8());
+            id = Long.parseUnsignedLong(number);
         } catch (NumberFormatException e) {
             return rejected(PeerErrorMessages.ID_NOT_FOUND);
         }
-        return services.cluster().promote(id).thenApply(MemberRecords::encodeAll);
+        return answer.apply(id);
+    }
+
+    private static CompletableFuture<Bytes> promoted(long id, CompletableFuture<List<Member>> promotion) {
+        return promotion.thenApply(MemberRecords::encodeAll).exceptionallyCompose(failure -> {
+            if (!(EtcdException.causeOf(failure) instanceof EtcdException known)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            String text = PeerErrorMessages.promotionMessageOf(known);
+            LOG.atWarn()
+                    .addKeyValue("member-id", Long.toHexString(id))
+                    .addKeyValue("error", text)
+                    .log("failed to promote a member");
+            return rejected(text);
+        });
     }
 
     private static CompletableFuture<Bytes> keepAlive(HandlerServices services, Bytes request) {

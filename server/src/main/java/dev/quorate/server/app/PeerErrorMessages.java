@@ -4,9 +4,11 @@ package dev.quorate.server.app;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.PeerCallNames;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Error texts between members, where they differ from those for clients. Peer transports derive the status code of a
@@ -31,6 +33,10 @@ final class PeerErrorMessages {
     private static final List<EtcdError> FINAL_PROMOTION_ERRORS =
             List.of(EtcdError.LEARNER_NOT_READY, EtcdError.MEMBER_NOT_FOUND, EtcdError.MEMBER_NOT_LEARNER);
 
+    /** Errors of a caller that may not promote. They are final too. */
+    private static final List<EtcdError> DENIALS = List.of(
+            EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND, EtcdError.PERMISSION_DENIED, EtcdError.INVALID_AUTH_TOKEN);
+
     private PeerErrorMessages() {}
 
     /** Returns the error text for another member. */
@@ -43,15 +49,16 @@ final class PeerErrorMessages {
         return FailureText.of(failure);
     }
 
-    /**
-     * Returns the final error of a promotion by the text of the leader's response; null if the request may be retried.
-     */
-    static @Nullable EtcdError finalPromotionError(String text) {
-        for (EtcdError error : FINAL_PROMOTION_ERRORS) {
-            if (text.contains(MESSAGES.getOrDefault(error, error.text()))) {
-                return error;
-            }
-        }
-        return null;
+    /** Returns the error text for a member whose promotion has failed. */
+    static String promotionMessageOf(EtcdException failure) {
+        return (DENIALS.stream().anyMatch(failure::is) ? PeerCallNames.PROMOTION_DENIED : "") + messageOf(failure);
+    }
+
+    /** Returns the final error of a promotion by the text of the leader's response; empty if it may be retried. */
+    static Optional<EtcdException> finalPromotionError(String text) {
+        return Stream.concat(FINAL_PROMOTION_ERRORS.stream(), DENIALS.stream())
+                .filter(error -> text.contains(MESSAGES.getOrDefault(error, error.text())))
+                .findFirst()
+                .map(EtcdError::exception);
     }
 }

@@ -2,7 +2,6 @@
 package dev.quorate.server.app;
 
 import dev.quorate.api.inbound.Caller;
-import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Health;
@@ -37,6 +36,7 @@ final class ServiceSet implements Services, Delegate.Source {
     private final MaintenanceService maintenance;
     private final LeaseService leases;
     private final Recipes recipes;
+    private final Promotions promotions;
     private final ClusterService cluster;
     final HealthService health;
     private final AuthService auth;
@@ -87,13 +87,10 @@ final class ServiceSet implements Services, Delegate.Source {
                 clock,
                 all);
         recipes = Recipes.of(kv, watches, leases, environment.faults());
-        cluster = new ClusterService(
-                membership,
-                new MembershipChanges(membership, replication, delays, settings),
-                replication.reads(),
-                leader,
-                headers,
-                environment);
+        MembershipChanges changes = new MembershipChanges(membership, replication, delays, settings);
+        promotions =
+                new Promotions(membership, changes, leader, accessControl, settings.memberId(), environment.metrics());
+        cluster = new ClusterService(membership, changes, replication.reads(), promotions, headers, clock);
         health = new HealthService(kv, state, replication, settings.memberId(), defragmentations, stalledWorkers);
         passwords = PasswordChecks.of(environment.credentials(), settings.bcryptCost(), environment.metrics());
         auth = authService(state, headers, environment, all);
@@ -121,7 +118,7 @@ final class ServiceSet implements Services, Delegate.Source {
     /** Returns the services that handle calls from other members. */
     PeerCallHandlers.HandlerServices handlerServices() {
         return new PeerCallHandlers.HandlerServices(
-                cluster, leases, replication.catchUp(), maintenance, replication.reads());
+                promotions, leases, replication.catchUp(), maintenance, replication.reads());
     }
 
     @Override
@@ -169,7 +166,7 @@ final class ServiceSet implements Services, Delegate.Source {
     }
 
     @Override
-    public Cluster cluster() {
+    public ClusterService cluster() {
         return cluster;
     }
 

@@ -37,7 +37,7 @@ class ClusterServiceTest {
         return test.services().cluster();
     }
 
-    private static MemberProgress progress(long id, long match) {
+    static MemberProgress progress(long id, long match) {
         return new MemberProgress(id, id > 2, match, match + 1, "StateReplicate", true);
     }
 

@@ -30,6 +30,7 @@ final class FakePeers implements PeerTransport, PeerCalls {
     final Map<Long, Long> connectedNanos = new ConcurrentHashMap<>();
     final Map<Long, String> versions = new ConcurrentHashMap<>();
     final List<String> asked = new ArrayList<>();
+    final List<Bytes> requests = new ArrayList<>(); // of the calls in asked
     final List<Long> timeoutsMillis = new ArrayList<>(); // of the calls in asked
     private final Map<String, Handler> handlers = new HashMap<>();
     private final Deque<CompletionStage<Bytes>> answers = new ArrayDeque<>();
@@ -60,6 +61,7 @@ final class FakePeers implements PeerTransport, PeerCalls {
             return version(memberId);
         }
         asked.add(Long.toHexString(memberId) + " " + name);
+        requests.add(request);
         timeoutsMillis.add(TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
         CompletionStage<Bytes> answer = answers.poll();
         return answer != null

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
+import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
@@ -34,7 +35,9 @@ final class CallClient {
 
     /** Sends a request to the first address that can be reached. Fails with a {@link PeerCallException}. */
     CompletableFuture<Answer> call(List<PeerUrl> urls, String name, Bytes request, long timeoutNanos) {
-        Call call = new Call(urls, CallPath.of(name), request);
+        Call call = name.equals(PeerCallNames.PROMOTE_AS)
+                ? promotion(urls, request)
+                : new Call(urls, CallPath.of(name), request, "");
         network.execute(() -> {
             long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
             long timer = network.vertx().setTimer(millis, fired -> call.timeOut(millis));
@@ -44,18 +47,26 @@ final class CallClient {
         return call.result;
     }
 
+    private Call promotion(List<PeerUrl> urls, Bytes request) {
+        String[] parts = request.toUtf8().split(" ", 2);
+        return new Call(
+                urls, CallPath.of(PeerCallNames.PROMOTE), Bytes.utf8(parts[0]), parts.length > 1 ? parts[1] : "");
+    }
+
     /** One call. Confined to the event loop. */
     private final class Call {
         private final List<PeerUrl> urls;
         private final CallPath path;
         private final Bytes argument;
+        private final String token;
         private final CompletableFuture<Answer> result = new CompletableFuture<>();
         private @Nullable HttpClientRequest sent;
 
-        Call(List<PeerUrl> urls, CallPath path, Bytes argument) {
+        Call(List<PeerUrl> urls, CallPath path, Bytes argument, String token) {
             this.urls = urls;
             this.path = path;
             this.argument = argument;
+            this.token = token;
         }
 
         void connect(int urlIndex) {
@@ -79,6 +90,9 @@ final class CallClient {
             sent = request;
             if (identity != null) {
                 identity.addTo(request.headers());
+            }
+            if (!token.isEmpty()) {
+                request.putHeader("Authorization", token);
             }
             if (path.contentType().equals("application/protobuf")) {
                 request.putHeader("Content-Type", path.contentType());

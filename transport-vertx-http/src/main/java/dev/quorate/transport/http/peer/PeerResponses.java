@@ -67,6 +67,9 @@ final class PeerResponses {
                     text(response, NOT_FOUND, text);
                 } else if (text.contains("can only promote a learner member")) {
                     text(response, PRECONDITION_FAILED, text);
+                } else if (text.startsWith(PeerCallNames.PROMOTION_DENIED)) {
+                    // etcd answers 500 without the reason. Its members treat both alike.
+                    text(response, FORBIDDEN, text);
                 } else {
                     json(response, INTERNAL_ERROR, "Internal Server Error");
                 }

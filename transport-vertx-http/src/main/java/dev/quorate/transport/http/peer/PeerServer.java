@@ -20,7 +20,9 @@ import io.vertx.core.http.HttpServerResponse;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class PeerServer {
 
     private static final long CALL_BYTES_MAX = 64 << 10;
     private static final String SNAPSHOT_PATH = "/raft/snapshot";
+    private static final String BEARER = "Bearer ";
 
     private final PeerContext context;
     private final long messageBytesMax;
@@ -298,7 +301,7 @@ final class PeerServer {
                         response, PeerResponses.NOT_FOUND, "member " + argument.toUtf8() + " not found in cluster");
                 return;
             }
-            handlers.call(call.name(), argument)
+            callHandler(request, call, argument)
                     .whenComplete((result, failure) -> context.network().execute(() -> {
                         if (failure == null) {
                             PeerResponses.body(response, call.contentType(), result);
@@ -310,6 +313,22 @@ final class PeerServer {
                         }
                     }));
         });
+    }
+
+    /**
+     * Passes a promotion on with its token. Without a token, a request that names its sender is a plain promotion: only
+     * members of Quorate add that header, and earlier releases send no token.
+     */
+    private CompletableFuture<Bytes> callHandler(HttpServerRequest request, CallPath call, Bytes argument) {
+        String token = Objects.requireNonNullElse(request.getHeader("Authorization"), "");
+        boolean withCaller = call.name().equals(PeerCallNames.PROMOTE)
+                && handlers.contains(PeerCallNames.PROMOTE_AS)
+                && (!token.isEmpty() || request.getHeader(IdentityHeaders.FROM) == null);
+        if (!withCaller) {
+            return handlers.call(call.name(), argument);
+        }
+        String plain = token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
+        return handlers.call(PeerCallNames.PROMOTE_AS, Bytes.utf8(argument.toUtf8() + " " + plain));
     }
 
     private static boolean isNumber(String text) {

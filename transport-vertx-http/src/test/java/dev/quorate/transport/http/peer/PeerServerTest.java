@@ -204,4 +204,21 @@ class PeerServerTest {
                 .startsWith("{\"OK\":true,\"Now\":\"2")
                 .endsWith("Z\"}\n");
     }
+
+    @Test
+    void passesTheTokenOfAPromotionOn() throws Exception {
+        peers.calls().handle(PeerCallNames.PROMOTE_AS, CompletableFuture::completedFuture);
+        HttpRequest.Builder anonymous =
+                HttpRequest.newBuilder(URI.create(url + "/members/promote/12")).POST(BodyPublishers.noBody());
+        assertResponse(anonymous, 200, "12 ");
+        assertResponse(anonymous.header("Authorization", "Bearer abc.7"), 200, "12 abc.7");
+        // A member that sends no token reaches the handler of plain promotions.
+        assertResponse(request("/members/promote/12").POST(BodyPublishers.noBody()), 404, "membership: ID not found\n");
+
+        peers.transport().addPeer(0xd4, List.of(url));
+        Bytes request = Bytes.utf8("12 abc.7");
+        assertThat(peers.calls().call(0xd4, PeerCallNames.PROMOTE_AS, request, TimeUnit.SECONDS.toNanos(30)))
+                .succeedsWithin(30, TimeUnit.SECONDS)
+                .isEqualTo(request);
+    }
 }
