@@ -98,7 +98,7 @@ class ArchitectureTest {
                         List.of("dev.quorate.schema", API, FILES, SPI, SLF4J),
                         3),
                 new Line(List.of("dev.quorate.server.config"), List.of(API), 8),
-                new Line(List.of("dev.quorate.server.password"), List.of(API, "javax.crypto.."), 4),
+                new Line(List.of("dev.quorate.server.password"), List.of(API, SLF4J, "javax.crypto.."), 4),
                 new Line(
                         List.of("dev.quorate.server.backup"),
                         List.of(API, FILES, SPI, SLF4J, "dev.quorate.schema", "dev.quorate.server.config"),
