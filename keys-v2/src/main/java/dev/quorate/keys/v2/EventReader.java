@@ -3,7 +3,7 @@ package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.LosslessUtf8;
-import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * reported.
  */
 final class EventReader {
-    private final Kv kv;
+    private final Delegate store;
     private final NodeLeases leases;
     private final NodeWatch.Scope scope;
 
-    EventReader(Kv kv, NodeLeases leases, NodeWatch.Scope scope) {
-        this.kv = kv;
+    EventReader(Delegate store, NodeLeases leases, NodeWatch.Scope scope) {
+        this.store = store;
         this.leases = leases;
         this.scope = scope;
     }
@@ -59,6 +60,9 @@ final class EventReader {
         if (action == null || !scope.includes(action, entry.path(), entry.directory())) {
             return nothing();
         }
+        if (action == Action.EXPIRE && !scope.path().isBelow(entry.path())) {
+            return nothing(); // the rest of a directory whose expiry was reported
+        }
         if (entry.directory()) {
             return directory(action, entry.path(), changes.revision());
         }
@@ -73,17 +77,49 @@ final class EventReader {
     private CompletableFuture<Optional<KeyEvent>> unnamed(ChangeSearch.Changes changes) {
         List<Event> sorted = new ArrayList<>(changes.events());
         sorted.sort(Comparator.comparing(event -> event.kv().key()));
+        long revision = changes.revision();
         for (Event event : sorted) {
-            KeyValue before = event.prevKv();
-            String key = LosslessUtf8.decode(event.kv().key());
-            boolean deleted = event.type() == EventType.DELETE;
-            if (deleted && before != null && DirectoryTtl.of(before) != null && !key.startsWith("/")) {
-                NodePath path = NodePath.of(NodePath.pathOfMetadata(key));
-                if (scope.includes(Action.EXPIRE, path, true)) {
-                    return directory(Action.EXPIRE, path, changes.revision());
-                }
+            NodePath path = DirectoryExpiry.expiredBy(event);
+            if (path != null && scope.includes(Action.EXPIRE, path, true)) {
+                return expired(path, revision);
             }
         }
+        boolean inDirectory = sorted.stream()
+                .anyMatch(event -> event.type() == EventType.DELETE
+                        && event.prevKv() != null
+                        && NodeLeases.isOfDirectory(event.prevKv().lease()));
+        if (!inDirectory || scope.path().ancestors().isEmpty()) {
+            return firstFile(sorted);
+        }
+        return expiredAbove(revision)
+                .thenCompose(above -> above.map(path -> expired(path, revision)).orElseGet(() -> firstFile(sorted)));
+    }
+
+    /** Reports an expiry once the whole directory is gone, so that a read after the event agrees with it. */
+    private CompletableFuture<Optional<KeyEvent>> expired(NodePath path, long revision) {
+        return DirectoryExpiry.deleteRest(store, path, revision)
+                .exceptionally(failure -> null) // the member retries
+                .thenCompose(deleted -> directory(Action.EXPIRE, path, revision));
+    }
+
+    /** Returns the directory above the watched node that has expired at a revision. */
+    private CompletableFuture<Optional<NodePath>> expiredAbove(long revision) {
+        List<NodePath> above = scope.path().ancestors();
+        return markers(above, revision - 1)
+                .thenCombine(
+                        markers(above, revision),
+                        (before, after) -> IntStream.range(0, above.size())
+                                .filter(i -> DirectoryTtl.of(before.get(i)) != null && after.get(i) == null)
+                                .mapToObj(above::get)
+                                .findFirst());
+    }
+
+    private CompletableFuture<List<@Nullable KeyValue>> markers(List<NodePath> directories, long revision) {
+        return read(
+                directories.stream().map(path -> at(path.marker(), revision)).toArray(RangeRequest[]::new));
+    }
+
+    private CompletableFuture<Optional<KeyEvent>> firstFile(List<Event> sorted) {
         for (Event event : sorted) {
             String key = LosslessUtf8.decode(event.kv().key());
             if (NodePath.isFile(key) && scope.includes(Action.SET, new NodePath(key), false)) {
@@ -152,7 +188,8 @@ final class EventReader {
     /** Reads single keys. Returns null for a missing key, and for all of them if a revision is compacted already. */
     private CompletableFuture<List<@Nullable KeyValue>> read(RangeRequest... keys) {
         List<RequestOp> reads = List.of(keys);
-        return kv.txn(new TxnRequest(List.of(), reads, List.of()))
+        return store.kv()
+                .txn(new TxnRequest(List.of(), reads, List.of()))
                 .<List<@Nullable KeyValue>>thenApply(done -> {
                     List<@Nullable KeyValue> values = new ArrayList<>();
                     done.responses().forEach(response -> values.add(Place.single(response)));

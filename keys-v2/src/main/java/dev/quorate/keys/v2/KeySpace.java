@@ -55,6 +55,11 @@ public final class KeySpace {
         this.memory = new ListingMemory(state.listedBytes, state.listedBytesMax);
     }
 
+    /** Deletes the nodes with a TTL of their own when their directory expires. Called once for each member. */
+    public static void watchDirectories(Delegate member) {
+        DirectoryExpiry.watch(member);
+    }
+
     /** Fails unless the caller is a valid user or needs none. */
     public CompletableFuture<?> requireUser() {
         return caller.require(Txns.when(List.of(), List.of(), List.of()), false);

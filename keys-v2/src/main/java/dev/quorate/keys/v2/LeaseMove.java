@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
-import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RequestOp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Attaches the nodes of a directory to its new lease after its TTL has changed. This changes their modified index,
@@ -28,20 +31,35 @@ record LeaseMove(Delegate store, NodePath directory, long from, long to) {
 
     /** Returns keys that are attached to the old lease, not more than fit in one transaction. */
     CompletableFuture<List<KeyValue>> next() {
-        List<KeyValue> attached = new ArrayList<>();
-        return collect(directory.filesBelow(), attached)
-                .thenCompose(files -> collect(directory.metadataBelow(), attached))
-                .thenApply(all -> attached);
+        return batch(store, directory, 0, key -> key.lease() == from);
     }
 
-    private CompletableFuture<Void> collect(KeyRange range, List<KeyValue> attached) {
-        return new Pages(store, range, 0, page -> {
-                    page.stream()
-                            .filter(key -> key.lease() == from && attached.size() < BATCH)
-                            .forEach(attached::add);
-                    return attached.size() < BATCH ? Pages.NEXT : Pages.END;
-                })
-                .read();
+    /**
+     * Returns files and metadata below a directory, not more than fit in one transaction.
+     *
+     * @param revision revision to read at; 0 for the current one
+     */
+    static CompletableFuture<List<KeyValue>> batch(
+            Delegate store, NodePath directory, long revision, Predicate<KeyValue> wanted) {
+        List<KeyValue> found = new ArrayList<>();
+        Function<KeyValues, Bytes> collect = page -> {
+            page.stream()
+                    .filter(wanted)
+                    .limit(BATCH - found.size())
+                    .map(LeaseMove::withoutValue)
+                    .forEach(found::add);
+            return found.size() < BATCH ? Pages.NEXT : Pages.END;
+        };
+        return new Pages(store, directory.filesBelow(), revision, collect)
+                .read()
+                .thenCompose(files -> new Pages(store, directory.metadataBelow(), revision, collect).read())
+                .thenApply(all -> found);
+    }
+
+    /** Returns a copy that does not keep its page in memory. */
+    private static KeyValue withoutValue(KeyValue key) {
+        return new KeyValue(
+                key.key().compact(), key.createRevision(), key.modRevision(), key.version(), Bytes.EMPTY, key.lease());
     }
 
     /** Moves all keys. If a client changes one of them meanwhile, they are read again. */

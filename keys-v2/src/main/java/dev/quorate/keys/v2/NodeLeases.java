@@ -107,6 +107,10 @@ final class NodeLeases {
         return Instant.ofEpochMilli((lease >>> TIME_SHIFT & TIME_MAX) * MILLIS / SIXTEENTHS);
     }
 
+    static boolean isOfDirectory(long lease) {
+        return lease >>> TYPE_SHIFT == DIRECTORY;
+    }
+
     static boolean isOfFile(long lease) {
         return lease >>> TYPE_SHIFT == FILE;
     }

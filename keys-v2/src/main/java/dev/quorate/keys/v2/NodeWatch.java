@@ -52,7 +52,7 @@ public final class NodeWatch implements AutoCloseable {
             long revision = now.header().revision();
             long from = fromIndex == 0 ? revision + 1 : fromIndex;
             ChangeSearch search = new ChangeSearch(store.watches(), scope.ranges(), from);
-            NodeWatch watch = new NodeWatch(search, new EventReader(kv, leases, scope), revision);
+            NodeWatch watch = new NodeWatch(search, new EventReader(store, leases, scope), revision);
             if (from > revision) {
                 return CompletableFuture.completedFuture(watch);
             }

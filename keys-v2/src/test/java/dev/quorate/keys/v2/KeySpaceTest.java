@@ -239,6 +239,53 @@ class KeySpaceTest {
                 .isEqualTo(Action.EXPIRE);
     }
 
+    /** Fills a directory with a TTL, ends the TTL, and returns the revision of the expiry. */
+    private long expireDirectoryWithLongerLivedNodes() {
+        keys.set("/svc/web", directory(30L)).join();
+        keys.set("/svc/web/plain", directory(null)).join();
+        keys.set("/svc/web/1", text("")).join();
+        keys.set("/svc/web/2", withTtl("", 500)).join();
+        keys.set("/svc/web/sub", directory(500L)).join();
+        keys.set("/svc/web/sub/3", text("")).join();
+        keys.set("/svc/other", withTtl("", 500)).join();
+        long lease = member.kv()
+                .range(RangeRequest.of(Bytes.utf8("/svc/web/1")))
+                .join()
+                .kvs()
+                .get(0)
+                .lease();
+        return member.leases().revoke(lease).join().header().revision();
+    }
+
+    @Test
+    void deletesNodesWithTheirOwnTtlWhenTheirDirectoryExpires() {
+        KeySpace.watchDirectories(store);
+        long expiry = expireDirectoryWithLongerLivedNodes();
+
+        try (NodeWatch watch = keys.watch("/svc/web/2", false, expiry).join()) {
+            assertThat(watch.next().join().action()).isEqualTo(Action.EXPIRE);
+        }
+        assertThat(tree(get("/svc"))).containsExactly("/svc/other");
+    }
+
+    @Test
+    void reportsExpiryOfDirectoryOnceToWatchersAboveAndBelow() {
+        long expiry = expireDirectoryWithLongerLivedNodes();
+        try (NodeWatch above = keys.watch("/svc", true, expiry).join()) {
+            assertThat(above.next().join().node().key()).isEqualTo("/svc/web");
+            assertFails(keys.get("/svc/web", false, false), KeyError.KEY_NOT_FOUND);
+            put("/svc/next", "");
+            assertThat(above.next().join().node().key()).isEqualTo("/svc/next");
+        }
+        for (String below : List.of("", "/plain", "/1", "/2", "/sub", "/sub/3")) {
+            try (NodeWatch watch = keys.watch("/svc/web" + below, false, expiry).join()) {
+                KeyEvent event = watch.next().join();
+                assertThat(event.action()).as(below).isEqualTo(Action.EXPIRE);
+                assertThat(event.node().key()).as(below).isEqualTo("/svc/web");
+            }
+        }
+    }
+
     @Test
     void movesFilesToNewLeaseOfDirectory() {
         keys.set("/d/x", text("")).join();

@@ -2,9 +2,11 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.keys.v2.KeySpace;
 import dev.quorate.keys.v2.KeySpaceState;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.Page;
@@ -53,6 +55,7 @@ public final class V2Routes implements RouteSet {
         Maintenance maintenance = all.maintenance();
         StoreStats store = new StoreStats(metrics);
         StatsPages stats = new StatsPages(services, wallMillis);
+        KeySpace.watchDirectories(((Delegate.Source) services).delegateOf(Caller.TRUSTED));
         Users users = new Users(services, new KeySpaceState(wallMillis));
         Handler keys = new KeysHandler(users, maintenance, store, wallMillis);
         MembersHandler members = new MembersHandler(users, maintenance);
