@@ -211,15 +211,6 @@ public final class MvccStore {
     }
 
     /**
-     * Returns the memory that long keys take in the published index.
-     *
-     * @return see {@link VersionIndex.View#longKeyBytes}
-     */
-    public long longKeyBytes() {
-        return published.index().longKeyBytes();
-    }
-
-    /**
      * Returns the published compact revision.
      *
      * @return the compact revision; -1 before the first compaction

@@ -17,7 +17,6 @@ final class TreeView implements VersionIndex.View {
     Object root;
     long live; // number of live keys
     long newest; // last main revision at which a key was created or deleted
-    long longKeyBytes;
     VersionHistory history;
 
     TreeView(Object root, long live, long newest, VersionHistory history) {
@@ -28,14 +27,7 @@ final class TreeView implements VersionIndex.View {
     }
 
     TreeView copy() {
-        TreeView copy = new TreeView(root, live, newest, history);
-        copy.longKeyBytes = longKeyBytes;
-        return copy;
-    }
-
-    @Override
-    public long longKeyBytes() {
-        return longKeyBytes;
+        return new TreeView(root, live, newest, history);
     }
 
     @Override

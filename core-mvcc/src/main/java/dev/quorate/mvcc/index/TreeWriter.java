@@ -155,7 +155,6 @@ final class TreeWriter {
     private Object insert(byte[] page, int i, Change put, long newest) {
         changed = true;
         liveDelta = 1;
-        tree.longKeyBytes += VersionIndex.longKeyBytes(key);
         int length = VersionCodec.write(encoded, main, put.sub, put.create, put.version, 0);
         if (KeyPage.fitsPrefix(page, key)) {
             int growth = KeyPage.growth(page, key.length(), length);
@@ -203,7 +202,6 @@ final class TreeWriter {
             return page;
         }
         changed = true;
-        tree.longKeyBytes -= VersionIndex.longKeyBytes(key);
         if (KeyPage.count(page) == 1) {
             return new SiblingNodes(0);
         }

@@ -13,19 +13,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public interface VersionIndex {
-    /** Longer keys can fill the heap before storage reaches its quota, because the index holds them in full. */
-    int SHORT_KEY_BYTES_MAX = 1024;
-
-    /**
-     * Returns the length of a long key.
-     *
-     * @param key the key
-     * @return 0 for a key of up to {@value #SHORT_KEY_BYTES_MAX} bytes
-     */
-    static int longKeyBytes(Bytes key) {
-        return key.length() > SHORT_KEY_BYTES_MAX ? key.length() : 0;
-    }
-
     /**
      * Adds a version of a key.
      *
@@ -74,13 +61,6 @@ public interface VersionIndex {
      * they returned before the compaction, or throw {@link MissingRecordException}.
      */
     interface View {
-        /**
-         * Returns the total length of the long keys, including deleted ones that are not compacted yet.
-         *
-         * @return sum of {@link VersionIndex#longKeyBytes}
-         */
-        long longKeyBytes();
-
         /**
          * Finds the newest record of a key at a main revision or earlier.
          *

@@ -190,7 +190,7 @@ final class KvService implements Kv {
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        CompletableFuture<PutResponse> rejection = quota.rejectIfExceeded(request, Quota.costOf(request));
+        CompletableFuture<PutResponse> rejection = quota.rejectIfExceeded(Quota.costOf(request));
         if (rejection != null) {
             return rejection;
         }
@@ -220,7 +220,7 @@ final class KvService implements Kv {
     /** Executes a transaction, and passes it to a function if it can write. */
     CompletableFuture<TxnResponse> txn(
             TxnRequest request, Function<Command.Txn, CompletableFuture<TxnResponse>> propose) {
-        CompletableFuture<TxnResponse> rejection = quota.rejectIfExceeded(request, Quota.costOf(request));
+        CompletableFuture<TxnResponse> rejection = quota.rejectIfExceeded(Quota.costOf(request));
         if (rejection != null) {
             return rejection;
         }
@@ -317,27 +317,19 @@ final class KvService implements Kv {
      */
     static final class QuotaAlarmer {
         private final Quota quota;
-        private final LongKeyQuota longKeys;
         private final MaintenanceService alarms;
 
-        QuotaAlarmer(Quota quota, LongKeyQuota longKeys, MaintenanceService alarms) {
-            this.longKeys = longKeys;
+        QuotaAlarmer(Quota quota, MaintenanceService alarms) {
             this.quota = quota;
             this.alarms = alarms;
         }
 
-        <T> @Nullable CompletableFuture<T> rejectIfExceeded(RequestOp request, long costBytes) {
-            return longKeys.admits(request) ? rejectIfExceeded(costBytes) : reject();
-        }
-
         <T> @Nullable CompletableFuture<T> rejectIfExceeded(long costBytes) {
-            return quota.admits(costBytes) ? null : reject();
-        }
-
-        private <T> CompletableFuture<T> reject() {
-            return alarms.activate(AlarmType.NOSPACE)
-                    .handle((raised, failure) -> null)
-                    .thenCompose(unused -> CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception()));
+            return quota.admits(costBytes)
+                    ? null
+                    : alarms.activate(AlarmType.NOSPACE)
+                            .handle((raised, failure) -> null)
+                            .thenCompose(unused -> CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception()));
         }
     }
 }

@@ -74,7 +74,8 @@ final class ServiceSet implements Services, Delegate.Source {
         LeaderCalls leader = new LeaderCalls(membership, replication, delays, clock, settings);
         Defragmentations defragmentations = new Defragmentations(settings.stopsServingOnDefragmentation());
         maintenance = new MaintenanceService(state, replication, transfers, headers, defragmentations, environment);
-        KvService.QuotaAlarmer quota = quotaAlarmer(state);
+        KvService.QuotaAlarmer quota =
+                new KvService.QuotaAlarmer(state.support().quota(), maintenance);
         kv = new KvService(state, replication, headers, quota, settings, all);
         leases = new LeaseService(
                 state,
@@ -97,11 +98,6 @@ final class ServiceSet implements Services, Delegate.Source {
         if (state.auth().state().enabled()) {
             passwords.warmUp();
         }
-    }
-
-    private KvService.QuotaAlarmer quotaAlarmer(MemberState state) {
-        Quota storage = state.support().quota();
-        return new KvService.QuotaAlarmer(storage, LongKeyQuota.of(storage, state.store()::longKeyBytes), maintenance);
     }
 
     private AuthService authService(MemberState state, Headers headers, Environment environment, Access access) {
