@@ -74,8 +74,10 @@ final class ExportCommand {
             complete = true;
         } finally {
             if (!complete) { // A pipeline or a file loses the exit code. No parser accepts this line.
+                String separator = array && export.written > 0 ? "," : "";
                 console.out()
-                        .println((yaml ? "--- " : "") + "{\"" + Entry.FAILURE + "\": \"the export is incomplete\"");
+                        .println((yaml ? "--- " : separator) + "{\"" + Entry.FAILURE
+                                + "\": \"the export is incomplete\"");
             }
         }
         if (export.leased > 0) {
