@@ -106,6 +106,7 @@ class ExportImportTest {
         private final Map<Bytes, Bytes> model = new HashMap<>();
         private final List<Map<Bytes, Bytes>> states = new ArrayList<>();
         private int stepsToCompaction = -1;
+        private boolean alwaysCompacts;
 
         Writer(Random random) {
             this.random = random;
@@ -126,7 +127,7 @@ class ExportImportTest {
             TxnRequest change = new TxnRequest(List.of(), operations, List.of());
             long revision = source.kv().txn(change).join().header().revision();
             states.add(Map.copyOf(model));
-            if (stepsToCompaction-- == 0) {
+            if (stepsToCompaction-- == 0 || alwaysCompacts) {
                 source.kv().compact(new CompactionRequest(revision, true)).join();
             }
         }
@@ -156,6 +157,7 @@ class ExportImportTest {
             String endpoint = (round % 2 == 0 ? source.clientUrls() : proxy.clientUrls()).get(0);
             writer.states.clear();
             writer.stepsToCompaction = round < 6 ? -1 : random.nextInt(20);
+            writer.alwaysCompacts = round == 11; // the number of steps varies, but this export always fails
             Program export = new InProcessCtl(endpoint, writer::step).run("export" + format, "");
 
             clear(target);
