@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.v2;
 
+import dev.quorate.dist.Conditions;
 import dev.quorate.dist.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +50,19 @@ final class V2Server implements AutoCloseable {
 
     private V2Server(ServerProcess process) throws IOException, InterruptedException {
         this.process = process;
+        Conditions.await("the cluster version", this::hasClusterVersion);
         start = index();
+    }
+
+    /** Returns whether the version is decided. etcd stores it shortly after its start, which advances its index. */
+    private boolean hasClusterVersion() {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + process.endpoint() + "/version"))
+                .timeout(Duration.ofSeconds(30))
+                .build();
+        return !HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body()
+                .contains("not_decided");
     }
 
     static V2Server start(Path program, Path work, String... flags) throws IOException, InterruptedException {
