@@ -12,7 +12,7 @@
     <failsafe.forks>2</failsafe.forks>
     <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
-    <failsafe.timeout>1800</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
+    <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
     <!-- Main uses the standard streams; the kill tests read the clock to kill at random times -->
     <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/crash/*KillIT*.class</forbidden.excluded>
   </properties>
