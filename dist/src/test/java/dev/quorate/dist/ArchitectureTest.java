@@ -32,8 +32,13 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("dev.quorate");
 
-    private static final List<String> ALWAYS_ALLOWED =
-            List.of("java..", "javax.net..", "org.jspecify..", "org.apiguardian..", "dev.quorate.api.text");
+    private static final List<String> ALWAYS_ALLOWED = List.of(
+            "java..",
+            "javax.net..",
+            "org.jspecify..",
+            "org.apiguardian..",
+            "dev.quorate.api.text",
+            "dev.quorate.api.memory");
     private static final String API = "dev.quorate.api..";
     private static final String BYTES = "dev.quorate.api.bytes";
     private static final String FILES = "dev.quorate.files";

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.inbound;
 
+import dev.quorate.api.memory.MemoryBudget;
 import org.apiguardian.api.API;
 
 /** Services of a member. Thread-safe. */
@@ -94,4 +95,14 @@ public interface Services {
      * @return the service
      */
     Health health();
+
+    /**
+     * Returns the memory budget that all transports of these services share. A transport asks once.
+     *
+     * @return the budget; by default a new one for the whole JVM
+     */
+    @API(status = API.Status.INTERNAL)
+    default MemoryBudget memory() {
+        return MemoryBudget.ofJvm();
+    }
 }

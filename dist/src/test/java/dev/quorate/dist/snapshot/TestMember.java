@@ -3,6 +3,7 @@ package dev.quorate.dist.snapshot;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
@@ -78,7 +79,8 @@ final class TestMember implements AutoCloseable {
                         FORMAT,
                         null,
                         null,
-                        cause -> fault = cause));
+                        cause -> fault = cause,
+                        MemoryBudget.ofJvm()));
         machine = member.stateMachine();
         consensus.committed = machine.appliedIndex();
         dispatcher = new Thread(member.watchDispatcher(), "watch-" + id);

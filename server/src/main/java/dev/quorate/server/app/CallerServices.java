@@ -12,6 +12,7 @@ import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.recipe.Recipes;
 
 /** The services of a member with the permissions of one caller. Thread-safe. */
@@ -83,5 +84,10 @@ final class CallerServices implements Services {
     @Override
     public Health health() {
         return all.health();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return all.memory();
     }
 }

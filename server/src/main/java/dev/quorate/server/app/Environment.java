@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.app;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param credentials password hasher and token signer; null if the class path has none
  * @param audit the audit log; null if there is none
  * @param faults ends the member after an unexpected failure
+ * @param memory the memory budget
  */
 @API(status = API.Status.INTERNAL)
 // More than seven components: one per service of the process
@@ -33,4 +35,5 @@ public record Environment(
         @Nullable SnapshotFormat snapshots,
         @Nullable Credentials credentials,
         @Nullable AuditLog audit,
-        FaultHandler faults) {}
+        FaultHandler faults,
+        MemoryBudget memory) {}

@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.security.TokenSigner;
@@ -43,6 +44,7 @@ final class ServiceSet implements Services, Delegate.Source {
     private final PasswordChecks passwords;
     final AccessControl accessControl;
     private final FaultHandler faults;
+    private final MemoryBudget memory;
 
     /** Services of all clients while authentication is disabled. */
     private final CallerServices anonymous;
@@ -58,6 +60,7 @@ final class ServiceSet implements Services, Delegate.Source {
         Clock clock = environment.clock();
         accessControl = AccessControl.of(state, replication, settings, environment);
         faults = environment.faults();
+        memory = environment.memory();
         Access all = accessControl.of(Caller.TRUSTED);
         Membership membership = state.membership();
         this.replication = replication;
@@ -188,5 +191,10 @@ final class ServiceSet implements Services, Delegate.Source {
     @Override
     public Health health() {
         return health;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 }

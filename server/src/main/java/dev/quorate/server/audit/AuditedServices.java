@@ -13,6 +13,7 @@ import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 
@@ -105,5 +106,10 @@ public final class AuditedServices implements Services, Delegate.Source {
     @Override
     public Health health() {
         return services.health();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return services.memory();
     }
 }

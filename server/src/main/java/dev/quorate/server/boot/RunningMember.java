@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
@@ -258,7 +259,8 @@ public final class RunningMember implements AutoCloseable {
                         format,
                         credentials,
                         openAuditLog(threads),
-                        faults),
+                        faults,
+                        MemoryBudget.ofJvm()),
                 stored.engine(),
                 parts.own(stored.receivedSnapshots(format)),
                 openPeerTransport(provider, stored.identity(), peerTls),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -41,7 +42,16 @@ final class PendingCommands {
                     engine,
                     none,
                     new MemberSettings(0, 0, unlimited),
-                    new Environment(clock, Metrics.NONE, threads.timer(), threads.pools(), null, null, null, faults));
+                    new Environment(
+                            clock,
+                            Metrics.NONE,
+                            threads.timer(),
+                            threads.pools(),
+                            null,
+                            null,
+                            null,
+                            faults,
+                            MemoryBudget.ofJvm()));
             for (int from = 0; from < entries.size(); from += BATCH_ENTRIES) {
                 member.stateMachine().apply(entries.subList(from, Math.min(entries.size(), from + BATCH_ENTRIES)));
                 member.dispatchWatchEvents(); // releases the changes

@@ -3,6 +3,7 @@ package dev.quorate.server.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
@@ -69,7 +70,8 @@ class LinearizableReadsTest {
                     null,
                     null,
                     null,
-                    failures::add));
+                    failures::add,
+                    MemoryBudget.ofJvm()));
 
     private CompletableFuture<Boolean> read() {
         return reads.read(true, () -> events.add("read"), () -> true);

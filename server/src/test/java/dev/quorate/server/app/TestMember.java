@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
@@ -121,7 +122,16 @@ final class TestMember implements AutoCloseable {
                 engine,
                 ReceivedSnapshots.temporary(Path.of("nowhere"), null),
                 settings(change),
-                new Environment(clock, metrics, threads.timer(), pools(), null, credentials, null, fault::complete),
+                new Environment(
+                        clock,
+                        metrics,
+                        threads.timer(),
+                        pools(),
+                        null,
+                        credentials,
+                        null,
+                        fault::complete,
+                        MemoryBudget.ofJvm()),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
         member.join(log);

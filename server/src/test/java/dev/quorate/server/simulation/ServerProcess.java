@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.text.FailureText;
@@ -90,7 +91,8 @@ final class ServerProcess extends SimulatedProcess {
                                 FORMAT,
                                 null,
                                 null,
-                                this::failed),
+                                this::failed,
+                                new MemoryBudget(1L << 30)),
                         store,
                         received,
                         new Peers(transport, calls),
