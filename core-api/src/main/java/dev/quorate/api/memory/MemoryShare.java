@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.memory;
 
+import dev.quorate.api.platform.Metrics;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Part of a {@link MemoryBudget}: a count of bytes with a limit. The code that takes bytes releases them on every way
@@ -17,6 +19,7 @@ public final class MemoryShare {
     private final long limitBytes;
     private final AtomicLong usedBytes = new AtomicLong();
     private final LongAdder refusals = new LongAdder();
+    private volatile Metrics.@Nullable Counter refusalMetric;
 
     /** Creates an unused share. */
     public MemoryShare(long limitBytes) {
@@ -33,9 +36,22 @@ public final class MemoryShare {
         return usedBytes.get();
     }
 
-    /** Returns how often {@link #tryTake} has found no room. */
+    /** Returns how often the share had no room. */
     public long refusals() {
         return refusals.sum();
+    }
+
+    /** Counts a refusal that was decided without {@link #tryTake}. */
+    public void countRefusal() {
+        refusals.increment();
+        Metrics.Counter metric = refusalMetric;
+        if (metric != null) {
+            metric.add(1);
+        }
+    }
+
+    void reportRefusalsTo(Metrics.Counter metric) {
+        refusalMetric = metric;
     }
 
     /** Takes bytes if the whole share has room for them, and returns whether it has. */
@@ -52,7 +68,7 @@ public final class MemoryShare {
         do {
             used = usedBytes.get();
             if (bytes > ceilingBytes - used) {
-                refusals.increment();
+                countRefusal();
                 return false;
             }
         } while (!usedBytes.compareAndSet(used, used + bytes));
@@ -67,5 +83,24 @@ public final class MemoryShare {
     /** Returns bytes to the share. */
     public void release(long bytes) {
         usedBytes.addAndGet(-bytes);
+    }
+
+    /** Returns a new account, for an owner that knows its total size instead of each change. */
+    public Account account() {
+        return new Account();
+    }
+
+    /** Bytes that one owner holds of the share. Thread-safe. */
+    public final class Account {
+        private final AtomicLong heldBytes = new AtomicLong();
+
+        private Account() {}
+
+        /** Takes or releases the difference to the previous size, even beyond the limit. */
+        public void set(long bytes) {
+            if (bytes != heldBytes.get()) {
+                take(bytes - heldBytes.getAndSet(bytes));
+            }
+        }
     }
 }

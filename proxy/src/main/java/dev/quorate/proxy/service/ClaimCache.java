@@ -2,6 +2,7 @@
 package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.RangeResponse;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -44,9 +45,13 @@ final class ClaimCache {
     private final Map<Bytes, Slot> slots = new LinkedHashMap<>(16, 0.75f, true); // least recently used first
     private final LongSupplier nanos;
     private final long bytesMax;
+    private final MemoryShare.Account account;
     private long bytes;
 
-    ClaimCache(LongSupplier nanos, long bytesMax) {
+    /** Creates an empty cache, which takes over the account from the cache of the previous session. */
+    ClaimCache(LongSupplier nanos, long bytesMax, MemoryShare.Account account) {
+        this.account = account;
+        account.set(0);
         this.nanos = nanos;
         this.bytesMax = bytesMax;
     }
@@ -105,6 +110,7 @@ final class ClaimCache {
                 claims.put(slot.key, slot.value.header().revision());
             }
         }
+        account.set(bytes);
         return claims;
     }
 }

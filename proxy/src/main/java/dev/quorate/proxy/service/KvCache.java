@@ -3,6 +3,7 @@ package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
@@ -29,6 +30,7 @@ final class KvCache {
     private static final int SHARE_MAX = 16;
 
     private final long bytesMax;
+    private final MemoryShare.Account account;
     private final Map<KeyRange, Map<RangeRequest, RangeResponse>> responses = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<KeyRange> ranges = new HashSet<>(); // cached key ranges, without single keys
     private int count;
@@ -36,7 +38,8 @@ final class KvCache {
     private long compactRevision;
     private long writeRevision;
 
-    KvCache(long bytesMax) {
+    KvCache(long bytesMax, MemoryShare.Account account) {
+        this.account = account;
         this.bytesMax = bytesMax;
     }
 
@@ -79,6 +82,7 @@ final class KvCache {
         while (count > RESPONSES_MAX || bytes > bytesMax) {
             remove(oldest.next());
         }
+        account.set(bytes);
     }
 
     private static long sizeOf(RangeRequest request, RangeResponse response) {
@@ -110,6 +114,7 @@ final class KvCache {
             count -= removed.size();
             removed.forEach((request, response) -> bytes -= sizeOf(request, response));
             ranges.remove(range);
+            account.set(bytes);
         }
     }
 

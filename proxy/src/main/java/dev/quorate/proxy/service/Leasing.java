@@ -4,6 +4,7 @@ package dev.quorate.proxy.service;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -39,6 +40,7 @@ final class Leasing {
     private final LongSupplier nanos;
     private final Namespace claims;
     private final long cacheBytesMax;
+    private final MemoryShare.Account account;
     private volatile @Nullable LeasingSession session;
 
     /**
@@ -49,8 +51,16 @@ final class Leasing {
      * @param nanos monotonic clock
      * @param prefix prefix of the claims; not empty
      * @param cacheBytesMax limit of the cached values
+     * @param account counts the cached values
      */
-    Leasing(Upstream upstream, Timer timer, LongSupplier nanos, Bytes prefix, long cacheBytesMax) {
+    Leasing(
+            Upstream upstream,
+            Timer timer,
+            LongSupplier nanos,
+            Bytes prefix,
+            long cacheBytesMax,
+            MemoryShare.Account account) {
+        this.account = account;
         this.upstream = upstream;
         this.timer = timer;
         this.nanos = nanos;
@@ -76,7 +86,7 @@ final class Leasing {
         upstream.leases(ANONYMOUS).grant(new LeaseGrantRequest(TTL_SECONDS, 0)).whenComplete((lease, failure) -> {
             if (failure == null) {
                 LeasingSession next =
-                        new LeasingSession(this, new ClaimCache(nanos, cacheBytesMax), lease, sentAtNanos);
+                        new LeasingSession(this, new ClaimCache(nanos, cacheBytesMax, account), lease, sentAtNanos);
                 session = next;
                 next.start();
                 LOG.atInfo()

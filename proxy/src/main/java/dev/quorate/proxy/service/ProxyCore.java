@@ -14,6 +14,8 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.platform.Metrics;
@@ -28,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Services of a proxy for one caller. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class ProxyCore implements ProxyServices {
-    /** Fraction of the heap for cached responses. */
-    private static final int CACHE_SHARE = 8;
-
     private static final int WATCH_SECONDS_MAX = 3;
 
     /**
@@ -46,6 +45,7 @@ public final class ProxyCore implements ProxyServices {
      * @param registry registered proxies; null for none
      * @param self entry of this proxy in member lists; null for none
      * @param memberMetrics reads the metrics of a member
+     * @param memory the memory budget
      */
     // More than seven components: private; only the fields that the views of all callers share
     private record Parts(
@@ -58,7 +58,8 @@ public final class ProxyCore implements ProxyServices {
             Health health,
             @Nullable Registry registry,
             @Nullable Registration self,
-            Supplier<CompletableFuture<String>> memberMetrics) {}
+            Supplier<CompletableFuture<String>> memberMetrics,
+            MemoryBudget memory) {}
 
     private final Parts parts;
     private final Caller caller;
@@ -89,9 +90,12 @@ public final class ProxyCore implements ProxyServices {
         Timer timer = (task, delayMillis) -> executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         Upstream upstream = AdaptedUpstream.of(members, options);
         ProxyMetrics measured = new ProxyMetrics(metrics);
-        long cacheBytes = Runtime.getRuntime().maxMemory() / CACHE_SHARE;
+        MemoryBudget memory = MemoryBudget.ofJvm();
+        memory.register(metrics);
+        MemoryShare caches = memory.share(MemoryBudget.Use.CACHES);
+        long cacheBytes = caches.limitBytes() / (options.leasingPrefix().isEmpty() ? 1 : 2);
         // Ordered reads need the revision of a member, so nothing is cached for them.
-        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes);
+        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes, caches.account());
         measured.watchCache(cache);
         Caller anonymous = Caller.client("", "", "");
         LeaderWatch leader = new LeaderWatch(members, timer);
@@ -105,7 +109,8 @@ public final class ProxyCore implements ProxyServices {
         }
         Leasing leasing = null;
         if (!options.leasingPrefix().isEmpty()) {
-            leasing = new Leasing(upstream, timer, nanos, Bytes.utf8(options.leasingPrefix()), cacheBytes);
+            leasing = new Leasing(
+                    upstream, timer, nanos, Bytes.utf8(options.leasingPrefix()), cacheBytes, caches.account());
             leasing.start();
         }
         Parts parts = new Parts(
@@ -118,7 +123,8 @@ public final class ProxyCore implements ProxyServices {
                 new ClusterHealth(upstream.kv(anonymous), leader),
                 registry,
                 self,
-                memberMetrics);
+                memberMetrics,
+                memory);
         return new ProxyCore(parts, anonymous);
     }
 
@@ -187,6 +193,11 @@ public final class ProxyCore implements ProxyServices {
     @Override
     public Health health() {
         return parts.health;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return parts.memory;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -15,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KvCacheTest {
-    private final KvCache cache = new KvCache(1 << 20);
+    private final KvCache cache = new KvCache(1 << 20, new MemoryShare(1 << 20).account());
 
     private static Bytes key(String text) {
         return Bytes.utf8(text);

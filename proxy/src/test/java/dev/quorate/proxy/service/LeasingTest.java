@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -41,8 +42,13 @@ class LeasingTest {
     private final Kv writer = start(network, writerLink).wrap(writerLink.kv(), Leasing.ANONYMOUS);
 
     private static Leasing start(DelayedUpstream network, DelayedUpstream.Link link) {
-        Leasing leasing =
-                new Leasing(link.upstream(), network, network::nanos, DelayedUpstream.PREFIX, CACHED_KEYS * 1100);
+        Leasing leasing = new Leasing(
+                link.upstream(),
+                network,
+                network::nanos,
+                DelayedUpstream.PREFIX,
+                CACHED_KEYS * 1100,
+                new MemoryShare(0).account());
         leasing.start();
         network.advance(100);
         return leasing;

@@ -73,6 +73,7 @@ public final class RunningMember implements AutoCloseable {
     private final MemberConfig config;
     private final Clock clock = new SystemClock();
     private final Metrics metrics;
+    private final MemoryBudget memory;
     private final V2Data v2;
     private final StartSteps steps = new StartSteps(clock);
     private final OpenParts parts = new OpenParts();
@@ -89,6 +90,8 @@ public final class RunningMember implements AutoCloseable {
         this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
+        memory = MemoryBudget.ofJvm();
+        memory.register(metrics);
         clients = new ClientPorts(config.service().watchProgressInterval(), newReservation());
         peerPorts = newReservation();
         metricsPorts = newReservation();
@@ -260,7 +263,7 @@ public final class RunningMember implements AutoCloseable {
                         credentials,
                         openAuditLog(threads),
                         faults,
-                        MemoryBudget.ofJvm()),
+                        memory),
                 stored.engine(),
                 parts.own(stored.receivedSnapshots(format)),
                 openPeerTransport(provider, stored.identity(), peerTls),
@@ -302,9 +305,7 @@ public final class RunningMember implements AutoCloseable {
 
     private LogLimits logLimits() {
         return LogLimits.of(
-                config.consensus().snapshotCount(),
-                config.consensus().snapshotCatchUpEntries(),
-                Runtime.getRuntime().maxMemory());
+                config.consensus().snapshotCount(), config.consensus().snapshotCatchUpEntries(), memory.heapBytes());
     }
 
     private @Nullable AuditLog openAuditLog(Threads threads) {
