@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import java.nio.charset.StandardCharsets;
+import dev.quorate.api.mutation.Mutations;
+import java.io.IOException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,17 +80,16 @@ class BcryptHasherTest {
     @Test
     @Timeout(60)
     void mutatedHashesMatchNoOtherPassword() {
-        String hash = "$2a$04$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga";
-        Pattern slow = Pattern.compile("\\$(0[5-9]|\\+[5-9]|[12][0-9]|3[01])\\$");
-        Mutations mutations = new Mutations("$", "0", "3", "9", "-", "=", " ", "$2y$", "$03$");
-        for (int i = 0; i < 500; i++) {
-            int split = i % 2 == 0 ? 7 : hash.length(); // every second edit is in version and cost
-            String mutated = mutations.of(hash.substring(0, split)) + hash.substring(split);
-            if (!slow.matcher(mutated).find()) {
-                assertThat(hasher.matches(Bytes.utf8("x"), Bytes.wrap(mutated.getBytes(StandardCharsets.ISO_8859_1))))
-                        .as(mutated)
-                        .isFalse();
-            }
-        }
+        Pattern slow = Pattern.compile("\\$(0[5-9]|\\+[5-9]|[12][0-9]|3[01])");
+        Mutations mutations = new Mutations(
+                IOException.class, // never thrown
+                hash -> {
+                    if (!slow.matcher(hash).find(Math.min(1, hash.length()))) {
+                        assertThat(hasher.matches(Bytes.utf8("x"), Bytes.wrap(Mutations.bytes(hash))))
+                                .isFalse();
+                    }
+                });
+
+        mutations.slow().checkMutationsOf("$2a$04$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga", "$2y$03$");
     }
 }

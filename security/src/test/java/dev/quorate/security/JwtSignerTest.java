@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.api.security.TokenSigner.Content;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jose4j.jwa.AlgorithmConstraints;
@@ -165,27 +169,6 @@ class JwtSignerTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"HS256", "RS256", "ES256", "EdDSA"})
-    void mutatedTokensAreInvalidOrKeepTheirContent(String algorithm) throws Exception {
-        TokenSigner signer = algorithm.equals("HS256")
-                ? shared()
-                : credentials.signer(Map.of(
-                        "sign-method",
-                        algorithm,
-                        "priv-key",
-                        TestKeys.create(folder, algorithm).privateKey().toString()));
-        String token = signer.sign(ALICE, NOW);
-        Mutations mutations = new Mutations("1", "null", "[1]", "{}", "true", ".", "=", "\"", "AAAA", "\\u");
-        for (int i = 0; i < 100; i++) {
-            String header = "{\"alg\":\"" + algorithm + "\",\"crit\":" + mutations.piece() + "}";
-            for (String mutated :
-                    List.of(mutations.of(token), withHeader(header, token), withHeader(mutations.of(header), token))) {
-                assertThat(signer.verify(mutated, NOW)).as(mutated).isIn(null, ALICE);
-            }
-        }
-    }
-
     @Test
     void remembersTokensUpToATotalLength() throws Exception {
         TokenSigner signer = shared();
@@ -197,5 +180,32 @@ class JwtSignerTest {
             assertThat(signer.verify(signer.sign(large, NOW), NOW)).isEqualTo(large);
         }
         assertThat(signer.verify(token, NOW)).isEqualTo(ALICE).isNotSameAs(remembered);
+    }
+
+    /** An input is a token, or the header of one. */
+    @Test
+    void mutatedTokensAreInvalidOrKeepTheirContent() throws Exception {
+        Map<TokenSigner, String> tokens = new LinkedHashMap<>();
+        List<String> valid = new ArrayList<>();
+        for (String algorithm : List.of("HS256", "RS256", "ES256", "EdDSA")) {
+            TokenSigner signer = algorithm.equals("HS256")
+                    ? shared()
+                    : credentials.signer(Map.of(
+                            "sign-method",
+                            algorithm,
+                            "priv-key",
+                            TestKeys.create(folder, algorithm).privateKey().toString()));
+            tokens.put(signer, signer.sign(ALICE, NOW));
+            valid.add("{\"alg\":\"" + algorithm + "\",\"crit\":[null,1,{}],\"typ\":\"\\u004aWT\"}");
+        }
+        valid.addAll(tokens.values());
+        Mutations mutations = new Mutations(
+                IOException.class, // never thrown
+                input -> tokens.forEach((signer, token) -> {
+                    assertThat(signer.verify(input, NOW)).isIn(null, ALICE);
+                    assertThat(signer.verify(withHeader(input, token), NOW)).isIn(null, ALICE);
+                }));
+
+        mutations.slow().checkMutationsOf(valid.toArray(String[]::new));
     }
 }

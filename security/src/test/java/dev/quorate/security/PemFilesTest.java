@@ -14,7 +14,6 @@ import dev.quorate.security.authority.TestCertificate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -184,17 +183,20 @@ class PemFilesTest {
     }
 
     @Test
-    void throwsOnlyItsDeclaredException() throws GeneralSecurityException, IOException {
+    void readsOrRefusesMutatedCertificates() throws IOException {
         TestCertificate own = TestAuthority.selfSigned(folder, "own", CertificateSpec.named("own"));
         Mutations files =
                 new Mutations(IOException.class, input -> PemFiles.certificates("own.crt", Mutations.bytes(input)));
         files.checkMutationsOf(Files.readString(own.cert()));
+    }
 
+    @Test
+    void readsOrRefusesMutatedKeys() throws GeneralSecurityException {
         byte[] pkcs8 = rsaKey(1024).getEncoded();
         byte[] sec1 = HexFormat.of().parseHex("3031020101" + "0420" + "11".repeat(32) + "a00a06082a8648ce3d030107");
         new Mutations(IOException.class, input -> parse(pem("PRIVATE KEY", Mutations.bytes(input))))
                 .checkMutationsOf(Stream.of(pkcs8, Arrays.copyOfRange(pkcs8, 26, pkcs8.length), sec1)
-                        .map(der -> new String(der, StandardCharsets.ISO_8859_1))
+                        .map(Mutations::input)
                         .toArray(String[]::new));
     }
 }

@@ -2,11 +2,15 @@
 package dev.quorate.api.mutation;
 
 import com.sun.management.ThreadMXBean;
+import dev.quorate.api.bytes.Bytes;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /**
  * Checks that a parser throws only its declared exception, and that its work is in proportion to its input.
@@ -37,13 +41,34 @@ public final class Mutations {
 
     private final long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
     private final Random random = new Random(seed);
-    private final Class<? extends Exception> declared;
+    private final List<Class<? extends Exception>> declared = new ArrayList<>();
     private final Parser parser;
+    private int count = COUNT;
 
     /** Creates the checks for a parser that refuses invalid input with the {@code declared} exception. */
     public Mutations(Class<? extends Exception> declared, Parser parser) {
-        this.declared = declared;
+        this.declared.add(declared);
         this.parser = parser;
+    }
+
+    /** Creates the checks for a family of parsers. Each gets every input, which is valid if one of them accepts it. */
+    public static Mutations ofFamily(Class<? extends RuntimeException> declared, List<Consumer<Bytes>> parsers) {
+        return new Mutations(declared, input -> {
+            List<RuntimeException> refusals = new ArrayList<>();
+            for (Consumer<Bytes> parser : parsers) {
+                try {
+                    parser.accept(Bytes.wrap(bytes(input)));
+                } catch (RuntimeException e) {
+                    if (!declared.isInstance(e)) {
+                        throw e;
+                    }
+                    refusals.add(e);
+                }
+            }
+            if (refusals.size() == parsers.size()) {
+                throw refusals.get(0);
+            }
+        });
     }
 
     /** Returns one byte for each character of an input. */
@@ -51,14 +76,43 @@ public final class Mutations {
         return input.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Parses valid inputs, which must be accepted, and then random changes of them. */
+    /** Returns one character for each byte. */
+    public static String input(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns one character for each byte. */
+    public static String input(Bytes bytes) {
+        return input(bytes.toArray());
+    }
+
+    /** Declares a further exception. */
+    public Mutations or(Class<? extends Exception> alsoDeclared) {
+        declared.add(alsoDeclared);
+        return this;
+    }
+
+    /** Divides the number of random changes, for a parser that needs a millisecond or more for each input. */
+    public Mutations slow() {
+        count = COUNT / 10;
+        return this;
+    }
+
+    /**
+     * Parses valid inputs, which must be accepted, and then random changes of them. A test method calls this once, and
+     * is thereby a target of {@code dev/fuzz}, under which Jazzer makes the changes.
+     */
     public void checkMutationsOf(String... valid) {
         for (String input : valid) {
             if (!accepts(input)) {
                 throw new AssertionError("a valid input is refused: " + shown(input));
             }
         }
-        for (int i = 0; i < COUNT; i++) {
+        String fuzzFolder = System.getProperty("quorate.fuzz.folder");
+        if (fuzzFolder != null) {
+            GuidedRun.start(Path.of(fuzzFolder), this::accepts, valid);
+        }
+        for (int i = 0; i < count; i++) {
             StringBuilder input = new StringBuilder(valid[random.nextInt(valid.length)]);
             for (int edits = 1 + random.nextInt(EDITS_MAX); edits > 0; edits--) {
                 edit(input, valid[random.nextInt(valid.length)]);
@@ -88,7 +142,7 @@ public final class Mutations {
     private void edit(StringBuilder input, String other) {
         int from = random.nextInt(input.length() + 1);
         int to = Math.min(input.length(), from + random.nextInt(8));
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(10)) {
             case 0 -> input.delete(from, to);
             case 1 -> input.setLength(from);
             case 2 -> input.insert(from, (char) random.nextInt(256));
@@ -96,6 +150,7 @@ public final class Mutations {
             case 4 -> input.replace(from, from + 1, String.valueOf(SYNTAX.charAt(random.nextInt(SYNTAX.length()))));
             case 5 -> input.replace(from, to, NUMBERS.get(random.nextInt(NUMBERS.size())));
             case 6 -> input.insert(from, input.substring(from, to).repeat(1 + random.nextInt(20)));
+            case 7, 8 -> input.replace(from, from + 1, String.valueOf((char) random.nextInt(256))); // keeps offsets
             default -> input.replace(from, to, other.substring(random.nextInt(other.length() + 1)));
         }
     }
@@ -105,7 +160,7 @@ public final class Mutations {
             parser.parse(input);
             return true;
         } catch (Exception | StackOverflowError | AssertionError e) {
-            if (declared.isInstance(e)) {
+            if (declared.stream().anyMatch(type -> type.isInstance(e))) {
                 return false;
             }
             throw new AssertionError("-Dquorate.seed=" + seed + ": " + shown(input), e);

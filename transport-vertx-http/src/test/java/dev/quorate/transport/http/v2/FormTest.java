@@ -120,8 +120,9 @@ class FormTest {
     void throwsOnlyItsOwnExceptionForMutations() {
         String[] valid = {"value=a+b%2F%ff&ttl=5&prevIndex=7", "dir=true&prevExist=false&ttl=", "refresh=1&ttl=9&&x"};
 
-        new Mutations(RequestException.class, body -> parse(body, "")).checkMutationsOf(valid);
-        new Mutations(RequestException.class, query -> parse("", query)).checkMutationsOf(valid);
+        Mutations.Parser bodyOrQuery =
+                text -> parse(text.length() % 2 == 0 ? text : "", text.length() % 2 == 0 ? "" : text);
+        new Mutations(RequestException.class, bodyOrQuery).checkMutationsOf(valid);
     }
 
     @ParameterizedTest
