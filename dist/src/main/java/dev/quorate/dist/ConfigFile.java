@@ -45,6 +45,7 @@ final class ConfigFile {
     private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
     private static final String MERGE = "<<";
     private static final int DEPTH_MAX = 32;
+    private static final int ALIAS_CHARS_MAX = 100_000;
 
     private ConfigFile() {}
 
@@ -62,6 +63,7 @@ final class ConfigFile {
             return Map.of();
         }
         Node root = documents.next();
+        spend(root, ALIAS_CHARS_MAX + 4L * text.length()); // without aliases, a character makes fewer than 4 units
         if (valueOf(root) == null) {
             return Map.of();
         }
@@ -69,6 +71,30 @@ final class ConfigFile {
             return entries(mapping);
         }
         throw new IllegalArgumentException("not a list of keys and values");
+    }
+
+    /**
+     * Subtracts the size of a value with its aliases expanded from a budget: one unit for each node and character.
+     * Returns the rest.
+     */
+    private static long spend(Node node, long budget) {
+        refuseCycle(node);
+        long rest = budget - 1;
+        if (node instanceof MappingNode mapping) {
+            for (NodeTuple entry : mapping.getValue()) {
+                rest = spend(entry.getValueNode(), spend(entry.getKeyNode(), rest));
+            }
+        } else if (node instanceof SequenceNode sequence) {
+            for (Node each : sequence.getValue()) {
+                rest = spend(each, rest);
+            }
+        } else {
+            rest -= ((ScalarNode) node).getValue().length();
+        }
+        if (rest < 0) {
+            throw new IllegalArgumentException("aliases make the file too large");
+        }
+        return rest;
     }
 
     private static Iterator<Node> documents(String text) {
@@ -164,7 +190,6 @@ final class ConfigFile {
     }
 
     private static void merge(Map<String, Object> target, Node source) {
-        refuseCycle(source);
         if (source instanceof MappingNode mapping) {
             target.putAll(entries(mapping));
         } else if (source instanceof SequenceNode sequence) {
@@ -177,7 +202,6 @@ final class ConfigFile {
     }
 
     private static @Nullable Object valueOf(Node node) {
-        refuseCycle(node);
         if (node instanceof MappingNode mapping) {
             return entries(mapping);
         }
