@@ -67,6 +67,9 @@ final class BboltFile implements SnapshotFile {
             if (!root.holdsBucket()) {
                 throw page.damaged("the root tree contains a row that is not a bucket: " + root.key());
             }
+            if (!Bytes.utf8(root.key().toUtf8()).equals(root.key())) {
+                throw page.damaged("the name of a bucket is not UTF-8: " + root.key());
+            }
             Slot slot = new Slot(page.id(), root.value());
             slots.put(root.key().compact(), slot);
             TreeWalk rows = walk(slot, marks);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -211,5 +212,11 @@ class DamageTest {
             }
             bytes[Math.min(at, bytes.length - 1)] ^= (byte) (1 << random.nextInt(8));
         }
+    }
+
+    @Test
+    void refusesABucketWhoseNameIsNotText() throws IOException {
+        bytes[Mutations.input(bytes).lastIndexOf("alarm") + 2] = (byte) 0xFF;
+        refuses("page 8 at offset 32768: the name of a bucket is not UTF-8");
     }
 }
