@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketOption;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ record Endpoint(String text, String host, int port, String socket, Security secu
             if (text.startsWith(scheme + ":")) {
                 String rest = text.substring(scheme.length() + 1);
                 String path = rest.startsWith("//") ? rest.substring(2) : rest;
-                Path file = Path.of(path).getFileName();
+                Path file = fileName(path);
                 return new Endpoint(
                         text,
                         file == null ? "localhost" : file.toString(),
@@ -65,6 +66,14 @@ record Endpoint(String text, String host, int port, String socket, Security secu
             host = host.substring(1, host.length() - 1);
         }
         return new Endpoint(text, host.isEmpty() ? "localhost" : host, port(address, colon), "", security);
+    }
+
+    private static @Nullable Path fileName(String path) throws IOException {
+        try {
+            return Path.of(path).getFileName();
+        } catch (InvalidPathException e) {
+            throw new IOException("address " + path + ": invalid path", e);
+        }
     }
 
     private static int port(String address, int colon) throws IOException {

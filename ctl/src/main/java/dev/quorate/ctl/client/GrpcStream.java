@@ -281,7 +281,12 @@ public final class GrpcStream {
                     http.equals("401") ? StatusCode.UNAUTHENTICATED : StatusCode.UNKNOWN,
                     "unexpected HTTP status code received from server: " + http));
         } else if (last) {
-            end(status(headers));
+            EtcdException status = status(headers);
+            boolean truncated = status == null && (partial != null || prefixLength > 0);
+            end(
+                    truncated
+                            ? new EtcdException(StatusCode.INTERNAL, "the server ended the call within a message")
+                            : status);
         }
     }
 
@@ -296,12 +301,18 @@ public final class GrpcStream {
                 code = each;
             }
         }
-        String message = trailers.getOrDefault("grpc-message", "");
-        return new EtcdException(
-                code,
-                message.indexOf('%') < 0
-                        ? message
-                        : URLDecoder.decode(message.replace("+", "%2B"), StandardCharsets.UTF_8));
+        return new EtcdException(code, unescaped(trailers.getOrDefault("grpc-message", "")));
+    }
+
+    /** gRPC forbids dropping a status because of an invalid escape. */
+    private static String unescaped(String message) {
+        try {
+            return message.indexOf('%') < 0
+                    ? message
+                    : URLDecoder.decode(message.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            return message;
+        }
     }
 
     /** Ends the call; null means success. Messages that were received before can still be read. */

@@ -72,7 +72,7 @@ final class Http2Connection implements AutoCloseable {
     private boolean pinged;
     private boolean established;
 
-    private Http2Connection(Socket socket, Endpoint endpoint, boolean tls, ClientSettings settings) throws IOException {
+    Http2Connection(Socket socket, Endpoint endpoint, boolean tls, ClientSettings settings) throws IOException {
         this.socket = socket;
         this.out = socket.getOutputStream();
         this.endpoint = endpoint;
@@ -253,7 +253,7 @@ final class Http2Connection implements AutoCloseable {
     }
 
     /** Reads and handles a frame. Returns its type. */
-    private int readFrame() throws IOException {
+    int readFrame() throws IOException {
         InputStream in = socket.getInputStream();
         byte[] header = new byte[HEADER_LENGTH];
         fill(in, header);
@@ -263,8 +263,23 @@ final class Http2Connection implements AutoCloseable {
         }
         byte[] payload = new byte[length];
         fill(in, payload);
+        if (length < lengthMin(header[3], header[4], payload)) {
+            throw new IOException("frame of type " + header[3] + " is too short: " + length + " bytes");
+        }
         handle(in, header[3], header[4], number(header, 5) & Integer.MAX_VALUE, payload);
         return header[3];
+    }
+
+    /** Returns the length of the fixed fields and the padding of a frame. */
+    private static int lengthMin(int type, int flags, byte[] payload) {
+        int padding = (flags & PADDED) == 0 ? 0 : 1 + (payload.length == 0 ? 0 : payload[0] & 0xFF);
+        return switch (type) {
+            case DATA -> padding;
+            case HEADERS -> padding + ((flags & PRIORITY) == 0 ? 0 : 5);
+            case RST_STREAM, WINDOW_UPDATE -> 4;
+            case GOAWAY -> 8;
+            default -> 0;
+        };
     }
 
     private int keepAliveMillis() {
@@ -359,9 +374,6 @@ final class Http2Connection implements AutoCloseable {
         int start = (flags & PADDED) == 0 ? 0 : 1;
         int end = payload.length - (start == 0 ? 0 : payload[0] & 0xFF);
         start += (flags & PRIORITY) == 0 ? 0 : 5;
-        if (start > end) {
-            throw new IOException("header frame is malformed");
-        }
         ByteArrayOutputStream block = new ByteArrayOutputStream(payload.length);
         block.write(payload, start, end - start);
         int more = flags;

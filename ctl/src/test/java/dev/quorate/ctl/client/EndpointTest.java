@@ -2,8 +2,10 @@
 package dev.quorate.ctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -31,5 +33,18 @@ class EndpointTest {
         assertThatThrownBy(() -> Endpoint.parse("[::1]")).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> Endpoint.parse("localhost:0")).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> Endpoint.parse("ftp://localhost:1")).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void parsesOrRefusesMutatedEndpoints() {
+        new Mutations(
+                        IOException.class,
+                        text -> assertThat(Endpoint.parse(text).port()).isBetween(0, 0xFFFF))
+                .checkMutationsOf("https://[::1]:2379/a", "host:1", "unix:///a/b", "unixs:a:0");
+    }
+
+    @Test
+    void refusesASocketWithAnInvalidPath() {
+        assertThatIOException().isThrownBy(() -> Endpoint.parse("unix:///a\0")).withMessageEndingWith("invalid path");
     }
 }
