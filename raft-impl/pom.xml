@@ -52,6 +52,14 @@
 
   <profiles>
     <profile>
+      <!-- The goal that makes the test jar resolves all dependencies, but the quick build makes no test jars. -->
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- Newer compilers warn about ExtendedOpenOption, which direct I/O needs, and the warning cannot be suppressed -->
       <id>newer-jdk-warns</id>
       <activation><jdk>[21,)</jdk></activation>

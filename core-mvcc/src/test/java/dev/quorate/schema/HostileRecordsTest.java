@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.mutation.Mutations;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -18,11 +17,11 @@ import org.junit.jupiter.api.Test;
  * other exception.
  */
 class HostileRecordsTest {
-    private static final int ROUNDS = Integer.getInteger("quorate.fuzz", 20_000);
-
     private static final List<Consumer<Bytes>> DECODERS = List.of(
             MemberRecords::decode,
             MemberRecords::decodeContext,
+            MemberRecords::decodeList,
+            VersionsRecord::decode,
             MemberRecords::id,
             ConfStateRecord::decode,
             DowngradeRecord::decode,
@@ -37,30 +36,11 @@ class HostileRecordsTest {
                     true)),
             new ConfStateRecord(List.of(1L, -1L), List.of(2L), List.of(3L), List.of(4L), true).encode(),
             Bytes.utf8("{\"target-version\":\"3.6.0\",\"enabled\":true,\"other\":[{\"a\":[1,-2e3,null]},\"\\u00e4\"]}"),
+            MemberRecords.encodeAll(List.of(new Member(1, "a", List.of("http://a:1"), List.of(), false))),
+            new VersionsRecord("3.7.1", "3.7.0", "3.6.0").encode(),
+            HashRecord.encodeRequest(7),
             new HashRecord(7, -2, -1, 6).encode(),
             RevisionKeys.ofTombstone(5, 6));
-
-    @Test
-    void malformedRecordsCauseOnlyIllegalArgumentException() {
-        long seed = Long.getLong("quorate.fuzz.seed", new Random().nextLong());
-        int refused = 0;
-        for (int round = 0; round < ROUNDS; round++) {
-            Random random = new Random(seed + round);
-            byte[] record = corrupt(
-                    random,
-                    VALID_RECORDS.get(random.nextInt(VALID_RECORDS.size())).toArray());
-            for (Consumer<Bytes> decoder : DECODERS) {
-                try {
-                    decoder.accept(Bytes.wrap(record));
-                } catch (IllegalArgumentException e) {
-                    refused++;
-                } catch (RuntimeException e) {
-                    throw new AssertionError("-Dquorate.fuzz.seed=" + (seed + round), e);
-                }
-            }
-        }
-        assertThat(refused).isPositive();
-    }
 
     @Test
     void rejectsDeepNesting() {
@@ -69,17 +49,9 @@ class HostileRecordsTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    private static byte[] corrupt(Random random, byte[] record) {
-        byte[] corrupted = record;
-        for (int changes = 1 + random.nextInt(3); changes > 0 && corrupted.length > 0; changes--) {
-            int at = random.nextInt(corrupted.length);
-            switch (random.nextInt(4)) {
-                case 0 -> corrupted[at] ^= (byte) (1 << random.nextInt(8));
-                case 1 -> corrupted[at] = (byte) random.nextInt(256);
-                case 2 -> corrupted[at] = (byte) "{}[],:\"\\nu0".charAt(random.nextInt(11));
-                default -> corrupted = Arrays.copyOf(corrupted, at);
-            }
-        }
-        return corrupted;
+    @Test
+    void malformedRecordsCauseOnlyIllegalArgumentException() {
+        Mutations.ofFamily(IllegalArgumentException.class, DECODERS)
+                .checkMutationsOf(VALID_RECORDS.stream().map(Mutations::input).toArray(String[]::new));
     }
 }

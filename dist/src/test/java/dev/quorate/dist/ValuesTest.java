@@ -4,8 +4,13 @@ package dev.quorate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.platform.DurationText;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,5 +90,17 @@ class ValuesTest {
     @Test
     void sortsUrlsAndDropsRepetitions() {
         assertThat(Values.urls("HTTP://b_b:1,http://a:1,http://a:1")).containsExactly("http://a:1", "http://b_b:1");
+    }
+
+    @Test
+    void readsOrRefusesMutatedValues() {
+        List<Consumer<Bytes>> types = Stream.<Consumer<String>>of(
+                        Values::bool, Values::number, Values::unsigned, Values::duration, Values::gates, Values::urls)
+                .<Consumer<Bytes>>map(type -> text -> type.accept(text.toUtf8()))
+                .toList();
+
+        Mutations.ofFamily(IllegalArgumentException.class, types)
+                .checkMutationsOf(
+                        "True", "-0x1_f", "0o17", "1h0.5s", "InitialCorruptCheck=true", "http://a:1,unix://b:0");
     }
 }

@@ -11,11 +11,19 @@ import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.ConfChangeV2;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.LeaseRecord;
+import dev.quorate.schema.RoleRecord;
+import dev.quorate.schema.UserRecord;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -49,59 +57,25 @@ class HostileBytesTest {
                 bytes -> Events.ofEncoded(List.of(bytes)).get(0),
                 LeaseRecord::decode,
                 AlarmRecords::decode,
-                ConfChange::decode);
+                ConfChange::decode,
+                ConfChangeV2::decode,
+                ConfState::decode,
+                UserRecord::decode,
+                RoleRecord::decode,
+                bytes -> MessageBytes.readMessage(new ProtoReader(bytes)));
     }
 
     @Test
-    void decodesOrRefusesCorruptedMessages() {
-        int[] refused = new int[1];
-        Seeds.each(values -> {
-            byte[] whole = Protos.of(values.commandHeader(), values.command()).toByteArray();
-            byte[] kv = Protos.of(values.keyValue()).toByteArray();
-            byte[] txn = Protos.of(values.txnRequest()).toByteArray();
-            for (byte[] message : List.of(whole, kv, txn)) {
-                for (int round = 0; round < 6; round++) {
-                    refused[0] += feed(Bytes.wrap(corrupt(values, message)));
-                }
-            }
-        });
-        assertThat(refused[0]).isPositive();
-    }
-
-    @Test
-    void decodesOrRefusesRandomBytes() {
-        Seeds.each(values -> {
-            for (int round = 0; round < 20; round++) {
-                feed(values.bytes());
-            }
-        });
-    }
-
-    private static int feed(Bytes bytes) {
-        int refused = 0;
-        for (Consumer<Bytes> decoder : DECODERS) {
-            try {
-                decoder.accept(bytes);
-            } catch (MalformedProtoException e) {
-                refused++;
-            }
+    void decodesOrRefusesMutatedMessages() {
+        Values values = new Values(new Random(1));
+        List<String> valid = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            valid.add(Mutations.input(
+                    Protos.of(values.commandHeader(), values.command()).toByteArray()));
+            valid.add(Mutations.input(Protos.of(values.keyValue()).toByteArray()));
+            valid.add(Mutations.input(Protos.of(values.txnRequest()).toByteArray()));
         }
-        return refused;
-    }
 
-    private static byte[] corrupt(Values values, byte[] message) {
-        byte[] corrupted = message.clone();
-        if (corrupted.length == 0) {
-            return corrupted;
-        }
-        for (int changes = 1 + values.below(3); changes > 0; changes--) {
-            int at = values.below(corrupted.length);
-            switch (values.below(3)) {
-                case 0 -> corrupted[at] ^= (byte) (1 << values.below(8));
-                case 1 -> corrupted[at] = (byte) values.below(256);
-                default -> corrupted = java.util.Arrays.copyOf(corrupted, Math.max(1, at));
-            }
-        }
-        return corrupted;
+        Mutations.ofFamily(MalformedProtoException.class, DECODERS).checkMutationsOf(valid.toArray(String[]::new));
     }
 }

@@ -2,7 +2,9 @@
 package dev.quorate.api.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.quorate.api.mutation.Mutations;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,5 +43,17 @@ class CommonNameTest {
             assertThat(CommonName.of(new X500Principal("CN=" + name + ",O=" + name + "o")))
                     .isEqualTo(name);
         }
+    }
+
+    /** Java refuses some subjects. The name of all others must be readable. */
+    @Test
+    void readsMutatedSubjects() {
+        Mutations mutations = new Mutations(IllegalArgumentException.class, der -> {
+            X500Principal subject = new X500Principal(Mutations.bytes(der));
+            assertThatCode(() -> CommonName.of(subject)).doesNotThrowAnyException();
+        });
+
+        mutations.checkMutationsOf(
+                Mutations.input(new X500Principal("OU=x+CN=root,CN=#1e04004a00fc,O=" + "a".repeat(130)).getEncoded()));
     }
 }

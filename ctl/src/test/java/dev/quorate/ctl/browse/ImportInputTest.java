@@ -2,6 +2,7 @@
 package dev.quorate.ctl.browse;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.files.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,7 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,38 +179,6 @@ class ImportInputTest {
     }
 
     @Test
-    void throwsOnlyDeclaredErrorsForMutatedFiles() {
-        long seed = Long.getLong("seed", 1);
-        Random random = new Random(seed);
-        byte[] signs = "{}[]\"'\\:,-|>&*!%#?@ \t\r\n\0uUx019".getBytes(UTF_8);
-        int refused = 0;
-        for (int round = 0; round < 6000; round++) {
-            String sample = List.of(LINES, ARRAY, YAML).get(round % 3);
-            byte[] file = sample.getBytes(Charset.forName(random.nextInt(8) == 0 ? "UTF-16" : "UTF-8"));
-            for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-                int at = random.nextInt(file.length);
-                int from = random.nextInt(file.length);
-                switch (random.nextInt(4)) {
-                    case 0 -> file[at] = (byte) random.nextInt();
-                    case 1 -> file = Arrays.copyOf(file, at + 1);
-                    case 2 -> System.arraycopy(file, from, file, at, Math.min(9, file.length - Math.max(at, from)));
-                    default -> file[at] = signs[random.nextInt(signs.length)];
-                }
-            }
-            try {
-                read(file, sample.equals(YAML));
-            } catch (RuntimeException e) {
-                refused++;
-                assertThat(e instanceof UncheckedIOException ? e.getCause() : e)
-                        .as("-Dseed=%d, round %d: %s", seed, round, new String(file, ISO_8859_1))
-                        .isInstanceOfAny(InputException.class, UserText.MalformedException.class)
-                        .hasMessageMatching("(?s)line [1-9][0-9]*: .+");
-            }
-        }
-        assertThat(refused).isBetween(3000, 5999);
-    }
-
-    @Test
     void keepsTheOrderOfBatchesBeyondTheMemoryLimit(@TempDir Path folder) throws IOException {
         List<List<PutRequest>> added = new ArrayList<>();
         List<List<RequestOp>> read = new ArrayList<>();
@@ -221,5 +191,35 @@ class ImportInputTest {
         }
         assertThat(read).isEqualTo(added);
         assertThat(folder).isEmptyDirectory();
+    }
+
+    private static Mutations mutations(boolean yaml) {
+        return new Mutations(IOException.class, file -> {
+            try {
+                read(Mutations.bytes(file), yaml);
+            } catch (RuntimeException e) {
+                assertThat(e instanceof UncheckedIOException ? e.getCause() : e)
+                        .isInstanceOfAny(InputException.class, UserText.MalformedException.class)
+                        .hasMessageMatching("(?s)line [1-9][0-9]*: .+");
+                throw new IOException(e);
+            }
+        });
+    }
+
+    private static String[] encoded(String... files) {
+        return Stream.of(files)
+                .flatMap(file -> Stream.of(UTF_8, UTF_16).map(file::getBytes))
+                .map(Mutations::input)
+                .toArray(String[]::new);
+    }
+
+    @Test
+    void readsOrRefusesMutatedJson() {
+        mutations(false).checkMutationsOf(encoded(LINES, ARRAY));
+    }
+
+    @Test
+    void readsOrRefusesMutatedYaml() {
+        mutations(true).checkMutationsOf(encoded(YAML));
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.ctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -67,18 +68,14 @@ class HpackTest {
     }
 
     @Test
-    void refusesMalformedBlocksWithOneKindOfException() {
+    void refusesMalformedBlocksWithOneKindOfException() throws Http2Exception {
         assertThatThrownBy(() -> Hpack.decode(new byte[] {(byte) 0xFE})).isInstanceOf(IOException.class);
-        long seed = 13;
-        Random random = new Random(seed);
-        for (int i = 0; i < 20_000; i++) {
-            byte[] block = new byte[random.nextInt(12)];
-            random.nextBytes(block);
-            try {
-                Hpack.decode(block);
-            } catch (IOException e) {
-                assertThat(e.getMessage()).as("seed %s, run %s", seed, i).isNotNull();
-            }
-        }
+        DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder((name, value) -> false, false, 16, 0);
+        encoder.maxHeaderTableSize(0);
+        ByteBuf huffman = Unpooled.buffer();
+        encoder.encodeHeaders(1, new DefaultHttp2Headers().status("200").add("grpc-message", "no leader"), huffman);
+
+        new Mutations(IOException.class, block -> Hpack.decode(Mutations.bytes(block)))
+                .checkMutationsOf(Mutations.input(ByteBufUtil.getBytes(huffman)), "\210\0\13grpc-status\0010");
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.ctl.line;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -101,5 +102,11 @@ class FlagParserTest {
                 .containsExactly(java.util.Map.entry("put", "stores"));
         assertThat(Completion.of(root, List.of("get", "--li")).candidates()).containsOnlyKeys("--limit");
         assertThat(Completion.of(root, List.of("get", "k", "")).candidates()).isEmpty();
+    }
+
+    @Test
+    void parsesOrRefusesMutatedLines() {
+        new Mutations(UsageException.class, line -> parse(line.split(" ")))
+                .checkMutationsOf("a --prefix=T --limit 0x1_f -pwjson -- --c", "--endpoints a,\"b\" -w=x --limit=-0b1");
     }
 }

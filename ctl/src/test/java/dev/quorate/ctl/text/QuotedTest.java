@@ -2,11 +2,12 @@
 package dev.quorate.ctl.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.ctl.io.ByteText;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class QuotedTest {
@@ -20,22 +21,6 @@ class QuotedTest {
     }
 
     @Test
-    void readsAnyBytesThatItHasQuoted() {
-        long seed = 7;
-        Random random = new Random(seed);
-        for (int i = 0; i < 2000; i++) {
-            byte[] bytes = new byte[random.nextInt(12)];
-            random.nextBytes(bytes);
-            String raw = ByteText.encode(Quoted.of(Bytes.wrap(bytes)));
-            Quoted.Unquoted read = Quoted.read(raw + " rest", 0);
-            assertThat(ByteText.bytes(read.raw()))
-                    .as("seed %s, run %s", seed, i)
-                    .isEqualTo(Bytes.wrap(bytes));
-            assertThat(read.end()).isEqualTo(raw.length());
-        }
-    }
-
-    @Test
     void refusesTextWithoutItsClosingQuote() {
         assertThatThrownBy(() -> Quoted.read("\"abc", 0)).hasMessage("unexpected EOF");
         assertThatThrownBy(() -> Quoted.read("\"\\q\"", 0)).hasMessage("invalid syntax");
@@ -46,5 +31,20 @@ class QuotedTest {
     void splitsLinesAtSpacesOutsideQuotes() {
         assertThat(Words.split("put 'a b'  \"c\\td\" e\"f")).containsExactly("put", "a b", "c\td", "e\"f");
         assertThat(Words.split("  ")).isEmpty();
+    }
+
+    @Test
+    void readsAnyBytesThatItHasQuotedAndRefusesOtherText() {
+        Mutations mutations = new Mutations(IllegalArgumentException.class, text -> {
+            Bytes bytes = Bytes.wrap(Mutations.bytes(text));
+            String raw = ByteText.encode(Quoted.of(bytes));
+            assertThatCode(() -> assertThat(Quoted.read(raw + " rest", 0))
+                            .isEqualTo(new Quoted.Unquoted(text, raw.length())))
+                    .doesNotThrowAnyException();
+
+            assertThat(Quoted.read(text, 0).end()).isBetween(2, text.length());
+        });
+
+        mutations.checkMutationsOf("\"a\\x41\\101\\u00e9\\U0001F600\\n\303\251\360\237\230\200\" b", "\"\"");
     }
 }

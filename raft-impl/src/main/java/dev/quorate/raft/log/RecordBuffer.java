@@ -98,7 +98,7 @@ final class RecordBuffer {
         finishRecord(TYPE_ENTRY, at - size - HEADER_BYTES_MAX, true);
     }
 
-    private void record(int type, byte[] data) {
+    void record(int type, byte[] data) {
         ensureCapacity(data.length);
         System.arraycopy(data, 0, buffer, size + HEADER_BYTES_MAX, data.length);
         finishRecord(type, data.length, true);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
@@ -108,5 +109,14 @@ final class RocksManifestTest {
     void refusesACurrentFileWithoutItsManifest() throws IOException {
         Files.writeString(directory.resolve("CURRENT"), "MANIFEST-999999\n");
         assertThatThrownBy(this::open).isInstanceOf(StorageException.class).hasMessageContaining("CURRENT");
+    }
+
+    @Test
+    void findsDamageWithinAMutatedFile() {
+        Mutations mutations = new Mutations(
+                IOException.class, // never thrown
+                file -> assertThat(Manifest.damagedAt(Mutations.bytes(file))).isBetween(-1L, file.length() - 1L));
+
+        mutations.checkMutationsOf(Mutations.input(whole));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
@@ -18,7 +19,6 @@ import dev.quorate.wire.peer.Frame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -181,24 +181,23 @@ class FrameCodecTest {
         assertThat(received).isEmpty();
     }
 
+    /** The text "next" separates the frames of an input. */
     @Test
-    void decodesOrRejectsCorruptedFrames() {
-        Random random = new Random(SEED);
+    void decodesOrRejectsMutatedFrames() {
+        writer.ping(3);
+        writer.pong(4, 5);
         offer(heartbeat(1));
-        offer(append(9, 10, 300));
-        byte[] whole = next().toArray();
-        for (int i = 0; i < 20_000; i++) {
-            byte[] changed = Arrays.copyOf(whole, random.nextInt(whole.length + 8));
-            for (int at = random.nextInt(8); at > 0 && changed.length > 0; at--) {
-                changed[random.nextInt(changed.length)] = (byte) random.nextInt(256);
+        offer(append(9, 10, 30));
+        Mutations mutations = new Mutations(MalformedProtoException.class, frames -> {
+            pings.clear();
+            pongs.clear();
+            FrameReader fresh = new FrameReader(listener, MESSAGE_BYTES_MAX);
+            for (String frame : frames.split("next")) {
+                fresh.read(Bytes.wrap(Mutations.bytes(frame)));
             }
-            try {
-                new FrameReader(listener, MESSAGE_BYTES_MAX).read(Bytes.wrap(changed));
-            } catch (MalformedProtoException e) {
-                assertThat(e.getMessage()).isNotEmpty();
-            } catch (RuntimeException e) {
-                throw new AssertionError("seed " + SEED + ", round " + i, e);
-            }
-        }
+        });
+        String frame = Mutations.input(next());
+
+        mutations.checkMutationsOf(frame, frame + "next" + frame);
     }
 }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.wire.etcdserverpb.AuthRoleAddRequest;
 import dev.quorate.wire.etcdserverpb.Compare;
 import dev.quorate.wire.etcdserverpb.PutRequest;
@@ -14,6 +18,10 @@ import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RequestOp;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,5 +124,45 @@ class RequestDecoderTest {
         String nested = "{\"success\":[{\"request_txn\":".repeat(600) + "{}" + "}]}".repeat(600);
         assertThatThrownBy(() -> RequestDecoder.decode(TxnRequest.getDescriptor(), Bytes.utf8(nested)))
                 .hasMessageStartingWith("invalid JSON: Document nesting depth (1501) exceeds");
+    }
+
+    /** The first byte chooses the method. */
+    @Test
+    void decodesOrRefusesMutatedRequestsOfEachMethod() {
+        List<Descriptor> types = new TreeMap<>(GatewayMethod.byPath())
+                .values().stream().map(GatewayMethod::request).distinct().toList();
+        Mutations mutations = new Mutations(JsonException.class, input -> {
+            if (!input.isEmpty()) {
+                Descriptor type = types.get(input.charAt(0) % types.size());
+                Bytes message = RequestDecoder.decode(type, Bytes.wrap(Mutations.bytes(input.substring(1))));
+                assertThat(DynamicMessage.parseFrom(type, message.toArray())
+                                .getUnknownFields()
+                                .asMap())
+                        .isEmpty();
+            }
+        });
+
+        mutations.checkMutationsOf(IntStream.range(0, types.size())
+                .mapToObj(i -> (char) i + example(types.get(i), 2))
+                .toArray(String[]::new));
+    }
+
+    /** Returns an object with each field of a message, but only the first of alternatives. */
+    private static String example(Descriptor type, int depth) {
+        StringJoiner fields = new StringJoiner(",", "{", "}");
+        for (FieldDescriptor field : type.getFields()) {
+            String value = switch (field.getJavaType()) {
+                case MESSAGE -> depth == 0 ? "{}" : example(field.getMessageType(), depth - 1);
+                case ENUM -> "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
+                case BOOLEAN -> "true";
+                case STRING, BYTE_STRING -> "\"YQ==\"";
+                default -> "1";
+            };
+            if (field.getContainingOneof() == null
+                    || field.getContainingOneof().getField(0).equals(field)) {
+                fields.add("\"" + field.getName() + "\":" + (field.isRepeated() ? "[" + value + "]" : value));
+            }
+        }
+        return fields.toString();
     }
 }

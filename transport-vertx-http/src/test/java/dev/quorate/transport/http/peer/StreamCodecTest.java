@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -128,20 +130,16 @@ class StreamCodecTest {
     }
 
     @Test
-    void rejectsRandomBytesWithAMessage() {
-        for (int seed = 0; seed < 2_000; seed++) {
-            Random random = new Random(seed);
-            byte[] bytes = new byte[64];
-            random.nextBytes(bytes);
-            bytes[0] = (byte) random.nextInt(3);
-            Arrays.fill(bytes, 1, 8, (byte) 0);
-            for (StreamType type : StreamType.values()) {
-                try {
-                    new StreamDecoder(type, LOCAL, PEER).feed(bytes.clone());
-                } catch (MalformedProtoException e) {
-                    assertThat(e).hasMessageNotContaining("null");
-                }
-            }
+    void decodesOrRejectsMutatedStreams() {
+        List<Message> messages = List.of(append(1, 1, 0, 0, entry(1, 1, "a")), append(1, 1, 1, 1, entry(1, 2, "b")));
+        List<Consumer<Bytes>> decoders = new ArrayList<>();
+        List<String> valid = new ArrayList<>();
+        for (StreamType type : StreamType.values()) {
+            decoders.add(bytes -> assertThat(decode(type, bytes.toArray(), new Random(1)))
+                    .isEqualTo(decode(type, bytes.toArray(), new Random(2))));
+            valid.add(Mutations.input(encode(type, messages)));
         }
+
+        Mutations.ofFamily(MalformedProtoException.class, decoders).checkMutationsOf(valid.toArray(String[]::new));
     }
 }
