@@ -18,7 +18,7 @@ public final class MemoryBudget {
     /** Purpose of a share. */
     public enum Use {
         /** State of connections, streams and watchers. */
-        CONNECTIONS(8, false),
+        CONNECTIONS(24, false),
         /** Requests, from their first byte until they are answered. */
         REQUESTS(8, true),
         /** Responses, from the read of their data until they are written to a socket. */
@@ -43,6 +43,7 @@ public final class MemoryBudget {
 
     private final Map<Use, MemoryShare> shares = new EnumMap<>(Use.class);
     private final long heapBytes;
+    private final RequestMemory requests;
 
     /** Divides the bytes of a heap, or of the part of it that a member may use, without a limit of direct memory. */
     public MemoryBudget(long heapBytes) {
@@ -64,6 +65,7 @@ public final class MemoryBudget {
         for (Use use : Use.values()) {
             shares.put(use, new MemoryShare((use.direct ? oneDirectPercent : onePercent) * use.percent));
         }
+        requests = new RequestMemory(Objects.requireNonNull(shares.get(Use.REQUESTS)));
     }
 
     /** Returns a new budget for a member or proxy that has this JVM for itself. */
@@ -76,6 +78,11 @@ public final class MemoryBudget {
         long all = JvmMemory.heapBytes();
         long own = Math.min(all, heapBytesMax);
         return new MemoryBudget(own, (long) ((double) own / all * JvmMemory.directBytes()));
+    }
+
+    /** Returns the access to the share {@link Use#REQUESTS}. */
+    public RequestMemory requests() {
+        return requests;
     }
 
     /** Returns the bytes of the heap that were divided. */

@@ -25,6 +25,13 @@ public interface HttpEndpoint {
     String SECURE_ATTRIBUTE = "dev.quorate.secure";
 
     /**
+     * Name of the attribute with a {@link java.util.function.IntConsumer}, which the endpoint calls with 1 when a
+     * request starts and with -1 when it ends. A connection without requests may be closed to make room for another.
+     */
+    @API(status = API.Status.INTERNAL)
+    String CALLS_ATTRIBUTE = "dev.quorate.calls";
+
+    /**
      * Starts to listen on a local address, and on the same address with {@link #HTTP2_SUFFIX}.
      *
      * @param localAddress name of an address inside the JVM; not a network address

@@ -2,26 +2,35 @@
 package dev.quorate.transport.grpc;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.quorate.api.memory.MemoryShare;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 
 /**
- * Connections of clients. The number of those that have not sent a request yet is limited: a new connection displaces
- * the oldest one, so that clients which connect and remain silent cannot lock out others. Thread-safe.
+ * Connections of clients, which count in the share for connections. If it is used up, a new connection displaces the
+ * one that has been idle longest, and is closed if there is none. The number of those that have not sent a request yet
+ * is limited too, so that clients which connect and remain silent cannot lock out others. Thread-safe.
  */
 final class ClientConnections {
-    /** Upper limit, also for the memory of silent connections. */
+    /** Heap of an idle gRPC connection. Relayed connections have as much again in the HTTP endpoint. */
+    static final int CONNECTION_BYTES = 8 << 10;
+
+    private static final AttributeKey<Entry> ENTRY = AttributeKey.valueOf(ClientConnections.class, "entry");
+
+    /** Upper limit for silent connections. */
     private static final int CONNECTIONS_MAX = 4096;
 
     /** Fraction of the file descriptors that silent connections may use. */
@@ -30,17 +39,21 @@ final class ClientConnections {
     private static final int CLOSE_MILLIS_MAX = 1000;
     private static final String OPEN_FILES = "Max open files";
 
-    private final int limit;
-    private final Set<Channel> connections = new LinkedHashSet<>(); // without a request
+    private final int silentMax;
+    private final MemoryShare share;
+    private final Set<Entry> all = new LinkedHashSet<>();
+    private final Set<Entry> silent = new LinkedHashSet<>();
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-    ClientConnections(int limit) {
-        this.limit = limit;
+    ClientConnections(int silentMax, MemoryShare share) {
+        this.silentMax = silentMax;
+        this.share = share;
     }
 
     /** Creates an empty set with a limit that suits the process. */
-    static ClientConnections ofProcess() {
-        return new ClientConnections((int) Math.max(1, Math.min(CONNECTIONS_MAX, descriptorsMax() / DESCRIPTOR_SHARE)));
+    static ClientConnections ofProcess(MemoryShare share) {
+        return new ClientConnections(
+                (int) Math.max(1, Math.min(CONNECTIONS_MAX, descriptorsMax() / DESCRIPTOR_SHARE)), share);
     }
 
     /** Returns the limit of open files. Prefers Linux's file, because the management beans take 25 ms to load. */
@@ -60,28 +73,76 @@ final class ClientConnections {
                 : Long.MAX_VALUE;
     }
 
-    /** Adds a new connection, and closes the oldest one if there are too many. */
+    /** Adds a connection unless it is known. Closes it or another one if there are too many. */
     void add(Channel connection) {
-        Channel displaced = addAndRemoveOldest(connection);
-        if (displaced != null) {
-            displaced.close();
+        if (connection.hasAttr(ENTRY)) {
+            return;
+        }
+        Entry entry = new Entry(connection);
+        connection.attr(ENTRY).set(entry);
+        if (admit(entry)) {
+            connection.closeFuture().addListener(closed -> remove(entry));
+        } else {
+            connection.close();
         }
     }
 
-    private synchronized @Nullable Channel addAndRemoveOldest(Channel connection) {
-        connections.add(connection);
-        if (connections.size() <= limit) {
-            return null;
+    private synchronized boolean admit(Entry entry) {
+        if (silent.size() >= silentMax) {
+            displace(silent.iterator().next());
         }
-        Iterator<Channel> oldest = connections.iterator();
-        Channel displaced = oldest.next();
-        oldest.remove();
-        return displaced;
+        if (!take(CONNECTION_BYTES, share.limitBytes())) {
+            return false;
+        }
+        all.add(entry);
+        silent.add(entry);
+        return true;
     }
 
-    /** Adds a connection that turned out to be a gRPC connection. */
-    void addGrpc(Channel connection) {
-        grpc.add(connection);
+    /** Takes bytes, and closes an idle connection if that makes room for them. */
+    private boolean take(int bytes, long ceilingBytes) {
+        return share.tryTake(bytes, ceilingBytes) || (displaceIdle() && share.tryTake(bytes, share.limitBytes()));
+    }
+
+    private synchronized boolean displaceIdle() {
+        Entry longest = null;
+        for (Entry entry : all) {
+            if (entry.openCalls.get() == 0 && (longest == null || entry.usedNanos - longest.usedNanos < 0)) {
+                longest = entry;
+            }
+        }
+        if (longest != null) {
+            displace(longest);
+        }
+        return longest != null;
+    }
+
+    private void displace(Entry entry) {
+        remove(entry);
+        later(entry.channel, () -> abort(entry.channel));
+    }
+
+    private synchronized void remove(Entry entry) {
+        silent.remove(entry);
+        if (all.remove(entry)) {
+            share.release(CONNECTION_BYTES);
+        }
+    }
+
+    /** Called when the protocol of an added connection is known. */
+    synchronized Entry identified(Channel connection, boolean isGrpc) {
+        Entry entry = connection.attr(ENTRY).get();
+        silent.remove(entry);
+        if (isGrpc) {
+            grpc.add(connection);
+        }
+        return entry;
+    }
+
+    /** Returns a counter for the calls of a connection, which takes 1 for a start and -1 for an end. */
+    static IntConsumer callsOf(Channel connection) {
+        Entry entry = connection.attr(ENTRY).get();
+        return entry == null ? change -> {} : entry::countCalls;
     }
 
     /**
@@ -89,17 +150,62 @@ final class ClientConnections {
      * were cancelled instead, clients would give up.
      */
     void closeGrpc() {
-        for (Channel connection : grpc) {
-            ChannelHandlerContext first = connection.pipeline().firstContext();
-            if (first != null) {
-                first.close(); // not through the HTTP/2 handler, which would wait for the calls
-            }
-        }
+        grpc.forEach(ClientConnections::abort);
         grpc.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
 
-    /** Removes a connection that has sent a request or was closed. */
-    synchronized void remove(Channel connection) {
-        connections.remove(connection);
+    /** Closes a socket, but not through the HTTP/2 handler, which would wait for the calls. */
+    static void abort(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        (first == null ? connection : first).close();
+    }
+
+    /** Runs a task on the event loop of a connection, unless the server has stopped. */
+    static void later(Channel connection, Runnable task) {
+        try {
+            connection.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            // the connection was closed with its event loop
+        }
+    }
+
+    /** One connection. */
+    final class Entry {
+        private final Channel channel;
+        private final AtomicInteger openCalls = new AtomicInteger();
+        private volatile long usedNanos;
+
+        private Entry(Channel channel) {
+            this.channel = channel;
+            usedNanos = channel.eventLoop().ticker().nanoTime();
+        }
+
+        Channel channel() {
+            return channel;
+        }
+
+        /** Called with 1 when a call starts, and with -1 when it ends. */
+        void countCalls(int change) {
+            if (openCalls.addAndGet(change) == 0) {
+                usedNanos = channel.eventLoop().ticker().nanoTime();
+            }
+        }
+
+        /**
+         * Takes the memory of a lasting call, and returns whether there is room.
+         *
+         * @param hasMany whether the connection has so many calls that it must leave room for others
+         */
+        boolean takeForStream(int bytes, boolean hasMany) {
+            return hasMany
+                    ? share.tryTake(bytes, share.limitBytes() / 8 * 7)
+                    : take(bytes, share.limitBytes() / 32 * 31);
+        }
+
+        void releaseForStream(int bytes) {
+            if (bytes > 0) {
+                share.release(bytes);
+            }
+        }
     }
 }

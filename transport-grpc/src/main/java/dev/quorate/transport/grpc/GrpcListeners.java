@@ -2,6 +2,8 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -49,8 +51,7 @@ import org.slf4j.LoggerFactory;
 final class GrpcListeners implements ApiTransport.Running {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcListeners.class);
 
-    /** Fixed, because an adaptive window costs a ping per request on connections with little traffic. */
-    private static final int WINDOW_BYTES = 1 << 20;
+    private static final int TICK_MILLIS = 500;
 
     /**
      * Multiple of the message limit above which gRPC refuses a message before it is received, with its own error.
@@ -93,13 +94,17 @@ final class GrpcListeners implements ApiTransport.Running {
             });
 
     private final Executor guardedHandshakes;
-    private final ClientConnections connections = ClientConnections.ofProcess();
+    private final ClientConnections connections;
+    private final RequestMemory requests;
     private final CallGuard guard;
     private final Map<Server, Port> ports = new LinkedHashMap<>();
     private final List<String> urls = new ArrayList<>();
     private @Nullable HttpSide http;
 
-    private GrpcListeners(FaultHandler faults) {
+    private GrpcListeners(FaultHandler faults, MemoryBudget memory) {
+        connections = ClientConnections.ofProcess(memory.share(MemoryBudget.Use.CONNECTIONS));
+        requests = memory.requests();
+        acceptor.scheduleWithFixedDelay(faults.guard(requests::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         guard = new CallGuard(faults);
         guardedPool = task -> pool.execute(faults.guard(task));
         guardedHandshakes = task -> handshakes.execute(faults.guard(task));
@@ -111,7 +116,7 @@ final class GrpcListeners implements ApiTransport.Running {
     static GrpcListeners prepare(
             Services services, ListenerSettings settings, Metrics metrics, FaultHandler faults, StallDetector stalls)
             throws IOException {
-        GrpcListeners listeners = new GrpcListeners(faults);
+        GrpcListeners listeners = new GrpcListeners(faults, services.memory());
         try {
             listeners.openLoops(stalls);
             HttpSide http = listeners.http(services, settings, metrics, stalls);
@@ -136,12 +141,13 @@ final class GrpcListeners implements ApiTransport.Running {
     private List<ServerServiceDefinition> intercepted(
             List<ServerServiceDefinition> definitions, Services services, Metrics metrics, CallMonitoring monitoring) {
         LeaderGuard leaders = new LeaderGuard(services.health());
+        CallMemory memory = new CallMemory();
         CallCounters counters = new CallCounters(metrics, guard, monitoring);
         metrics.beforeFirstRead(() -> definitions.stream()
                 .flatMap(definition -> definition.getMethods().stream())
                 .forEach(method -> counters.prepare(method.getMethodDescriptor())));
         return definitions.stream()
-                .map(definition -> ServerInterceptors.intercept(definition, leaders, counters))
+                .map(definition -> ServerInterceptors.intercept(definition, leaders, memory, counters))
                 .toList();
     }
 
@@ -267,10 +273,7 @@ final class GrpcListeners implements ApiTransport.Running {
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(loops)
                 .withOption(ChannelOption.SO_BACKLOG, 4096)
-                .withChildOption(ChannelOption.ALLOCATOR, PortBuffers.INSTANCE)
-                .maxInboundMessageSize(
-                        (int) Math.min(Integer.MAX_VALUE, (long) INBOUND_FACTOR * settings.messageBytesMax()))
-                .flowControlWindow(WINDOW_BYTES);
+                .withChildOption(ChannelOption.ALLOCATOR, PortBuffers.INSTANCE);
         if (url.isUnix()) {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, but invalid for Unix sockets
         } else {
@@ -304,11 +307,13 @@ final class GrpcListeners implements ApiTransport.Running {
                 .keepAliveTimeout(pings ? settings.keepAliveTimeoutNanos() : PING_TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private static SharedPort.Limits limits(ListenerSettings settings) {
+    private SharedPort.Limits limits(ListenerSettings settings) {
         long streams = settings.concurrentStreamsMax();
         return new SharedPort.Limits(
                 streams > 0 && streams < Integer.MAX_VALUE ? (int) streams : Integer.MAX_VALUE,
-                settings.keepAliveMinNanos() > 0 ? settings.keepAliveMinNanos() : PING_MIN_NANOS);
+                settings.keepAliveMinNanos() > 0 ? settings.keepAliveMinNanos() : PING_MIN_NANOS,
+                (int) Math.min(Integer.MAX_VALUE, (long) INBOUND_FACTOR * settings.messageBytesMax()),
+                requests);
     }
 
     @Override

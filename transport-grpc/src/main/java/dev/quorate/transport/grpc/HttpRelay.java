@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class HttpRelay implements HttpSide {
     private static final Logger LOG = LoggerFactory.getLogger(HttpRelay.class);
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
+    private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
 
     private final HttpEndpoint endpoint;
     private final Consumer<String> starter;
@@ -116,6 +118,7 @@ final class HttpRelay implements HttpSide {
                 .group(client.eventLoop())
                 .channel(LocalChannel.class)
                 .attr(CALLER, PortTls.callerOf(client))
+                .attr(CALLS, ClientConnections.callsOf(client))
                 .attr(SECURE, client.pipeline().get(SslHandler.class) != null)
                 .handler(new FromEndpoint(client, fromClient.headers, guard))
                 .connect(new LocalAddress(http2 ? address + HttpEndpoint.HTTP2_SUFFIX : address))

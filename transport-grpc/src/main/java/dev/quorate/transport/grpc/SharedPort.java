@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc;
 
+import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -51,7 +52,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
     /** Time limit for the first request, unless a handshake has to come first. */
     private static final int SILENT_SECONDS_MAX = 300;
 
-    private static final int METADATA_BYTES_MAX = 1 << 20;
+    static final int METADATA_BYTES_MAX = 1 << 20;
+
     private static final int SETTING_BYTES = 6;
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
@@ -68,8 +70,10 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
      *
      * @param streamsMax maximum number of open streams
      * @param pingMinNanos minimum interval between pings
+     * @param messageBytesMax size above which gRPC refuses a message without receiving it
+     * @param requests memory for the requests of all connections
      */
-    record Limits(int streamsMax, long pingMinNanos) {}
+    record Limits(int streamsMax, long pingMinNanos, int messageBytesMax, RequestMemory requests) {}
 
     private SharedPort(
             PortTraffic traffic,
@@ -97,6 +101,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             Limits limits) {
         builder.protocolNegotiator(new SharedPort(traffic, http, tls, guard, connections, limits))
                 .maxConcurrentCallsPerConnection(limits.streamsMax())
+                .maxInboundMessageSize(limits.messageBytesMax())
+                .flowControlWindow(InboundCalls.STREAM_WINDOW_BYTES)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .permitKeepAliveTime(0, TimeUnit.NANOSECONDS) // PingAckDelay enforces the limit
                 .permitKeepAliveWithoutCalls(true);
@@ -127,6 +133,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         private final List<Object> events;
         private boolean settingsSent;
         private @Nullable Future<?> timeout;
+        private @Nullable ConnectionClaim buffered;
 
         FirstBytes(
                 GrpcHttp2ConnectionHandler http2,
@@ -143,7 +150,6 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         public void handlerAdded(ChannelHandlerContext context) {
             Channel connection = context.channel();
             connections.add(connection);
-            connection.closeFuture().addListener(closed -> connections.remove(connection));
             boolean handshakeFirst = pendingTls != null && !pendingTls.plaintextAllowed();
             timeout = context.executor()
                     .schedule(
@@ -157,6 +163,22 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             Future<?> pending = timeout;
             if (pending != null) {
                 pending.cancel(false);
+            }
+            if (buffered != null) {
+                buffered.close();
+            }
+        }
+
+        /** Counts the bytes that do not identify the protocol yet. */
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+            int length = ((ByteBuf) message).readableBytes();
+            super.channelRead(context, message);
+            if (!context.isRemoved()) {
+                buffered = buffered == null ? new ConnectionClaim(limits.requests(), context.channel()) : buffered;
+                if (!buffered.grow(2L * length)) { // the buffer grows by doubling
+                    context.close();
+                }
             }
         }
 
@@ -264,10 +286,15 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
 
         private void toGrpc(ChannelHandlerContext context) {
+            ChannelHandler calls = InboundCalls.install(
+                    http2,
+                    connections.identified(context.channel(), true),
+                    limits.requests(),
+                    limits.messageBytesMax());
             StreamLimit.install(http2, limits.streamsMax());
-            connections.remove(context.channel());
-            connections.addGrpc(context.channel());
             context.pipeline().addAfter(context.name(), null, grpcHandler);
+            context.pipeline().addAfter(context.name(), null, calls);
+            context.pipeline().addAfter(context.name(), null, new WholeFrames(limits.requests()));
             context.pipeline()
                     .addAfter(
                             context.name(), null, new PingAckDelay(new PingedConnection(http2), limits.pingMinNanos()));
@@ -277,8 +304,11 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
 
         private void toHttp(ChannelHandlerContext context, boolean http2) {
-            connections.remove(context.channel());
+            connections.identified(context.channel(), false);
             http.take(context, http2);
+            if (http2) {
+                context.pipeline().addAfter(context.name(), null, new WholeFrames(limits.requests()));
+            }
             for (String name : context.pipeline().names()) {
                 ChannelHandler handler = context.pipeline().get(name);
                 if (handler != null && handler.getClass().getName().startsWith("io.grpc.")) {

@@ -4,12 +4,15 @@ package dev.quorate.transport.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.quorate.api.memory.MemoryShare;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionsTest {
-    private final ClientConnections pending = new ClientConnections(2);
+    private final MemoryShare share = new MemoryShare(3L * ClientConnections.CONNECTION_BYTES);
+    private final ClientConnections pending = new ClientConnections(2, share);
 
     @Test
     void readsTheSameLimitOfOpenFilesAsTheJvm() {
@@ -27,6 +30,7 @@ class ClientConnectionsTest {
         pending.add(first);
         pending.add(second);
         pending.add(third);
+        first.runPendingTasks();
         assertThat(first.isOpen()).isFalse();
         assertThat(second.isOpen()).isTrue();
         assertThat(third.isOpen()).isTrue();
@@ -36,9 +40,30 @@ class ClientConnectionsTest {
     void keepsConnectionsThatHaveSentARequest() {
         pending.add(first);
         pending.add(second);
-        pending.remove(first);
+        pending.identified(first, false);
         pending.add(third);
         assertThat(first.isOpen()).isTrue();
         assertThat(second.isOpen()).isTrue();
+    }
+
+    @Test
+    void closesAnIdleConnectionOrElseTheNewOneWhenTheShareIsUsedUp() {
+        for (EmbeddedChannel connection : List.of(first, second, third)) {
+            pending.add(connection);
+            pending.identified(connection, false).countCalls(1);
+        }
+        EmbeddedChannel refused = new EmbeddedChannel();
+        pending.add(refused);
+        assertThat(refused.isOpen()).isFalse();
+
+        ClientConnections.callsOf(second).accept(-1);
+        EmbeddedChannel admitted = new EmbeddedChannel();
+        pending.add(admitted);
+        List<EmbeddedChannel> connections = List.of(first, second, third, admitted);
+        connections.forEach(EmbeddedChannel::runPendingTasks);
+        assertThat(connections).map(EmbeddedChannel::isOpen).containsExactly(true, false, true, true);
+
+        connections.forEach(EmbeddedChannel::close);
+        assertThat(share.usedBytes()).isZero();
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
@@ -42,6 +43,7 @@ final class FakeMember implements AutoCloseable, Health {
     static final int REQUEST_BYTES_MAX = 4096;
 
     private final Map<String, Function<Object[], Object>> answers = new HashMap<>();
+    private final MemoryBudget memory;
     private final ApiTransport.Running running;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
@@ -64,6 +66,11 @@ final class FakeMember implements AutoCloseable, Health {
     }
 
     FakeMember(ListenerSettings settings) throws IOException {
+        this(settings, MemoryBudget.ofJvm());
+    }
+
+    FakeMember(ListenerSettings settings, MemoryBudget memory) throws IOException {
+        this.memory = memory;
         running = new GrpcApiTransport()
                 .prepare(
                         port(Services.class),
@@ -94,6 +101,9 @@ final class FakeMember implements AutoCloseable, Health {
     private <T> T port(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getReturnType() == MemoryBudget.class) {
+                        return memory;
+                    }
                     if (type == Services.class) {
                         if (arguments != null) {
                             callers.add((Caller) arguments[0]); // as and asStream

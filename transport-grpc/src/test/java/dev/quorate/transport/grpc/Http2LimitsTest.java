@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.memory.MemoryBudget;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -63,14 +64,15 @@ class Http2LimitsTest {
                 return true;
             }
         };
+        MemoryBudget memory = MemoryBudget.ofJvm();
         SharedPort.install(
                 builder,
                 PortTraffic.GRPC_AND_HTTP,
                 http,
                 null,
                 new CallGuard(failure -> {}),
-                ClientConnections.ofProcess(),
-                new SharedPort.Limits(STREAMS_MAX, TimeUnit.MINUTES.toNanos(5)));
+                ClientConnections.ofProcess(memory.share(MemoryBudget.Use.CONNECTIONS)),
+                new SharedPort.Limits(STREAMS_MAX, TimeUnit.MINUTES.toNanos(5), 1 << 20, memory.requests()));
         server = builder.directExecutor().build().start();
         socket = new Socket(LOOPBACK, server.getPort());
         socket.setSoTimeout(30_000);

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class RequestMemoryTest {
+    private static final int MB = 1_000_000;
+
+    private final MemoryShare share = new MemoryShare(8 * MB);
+    private final RequestMemory memory = new RequestMemory(share);
+
+    private final class Request extends RequestMemory.Claim {
+        private boolean displaced;
+        private boolean admitted;
+
+        Request(boolean unfinished) {
+            super(memory);
+            unfinished(unfinished);
+        }
+
+        @Override
+        protected void displaced() {
+            displaced = true;
+        }
+
+        @Override
+        protected void admitted() {
+            admitted = true;
+        }
+    }
+
+    private Request waitingFor(long bytes) {
+        Request request = new Request(true);
+        request.await(bytes);
+        return request;
+    }
+
+    @Test
+    void admitsLargeRequestsInOrderAndOneThatExceedsTheShareAlone() {
+        List<Request> requests = List.of(waitingFor(2 * MB), waitingFor(20 * MB), waitingFor(MB));
+        assertThat(requests).map(request -> request.admitted).containsExactly(true, false, false);
+
+        requests.get(0).close();
+
+        assertThat(requests).map(request -> request.admitted).containsExactly(true, true, false);
+        assertThat(new Request(false).grow(100_000)).isTrue();
+    }
+
+    @Test
+    void displacesALargeRequestOnlyAfterItHasStalledAndThenPrefersTheNewest() {
+        Request sending = waitingFor(MB);
+        Request stalled = waitingFor(2 * MB);
+        Request older = waitingFor(2 * MB);
+        Request newer = waitingFor(2 * MB);
+        for (int tick = 0; tick < 4; tick++) {
+            assertThat(stalled.displaced).isFalse();
+            sending.arrived(200_000);
+            memory.tick();
+        }
+
+        assertThat(stalled.displaced).isTrue();
+        assertThat(sending.displaced).isFalse();
+        assertThat(newer.admitted).isTrue();
+        assertThat(older.admitted).isFalse();
+    }
+
+    @Test
+    void displacesTheOldestUnfinishedRequestAndKeepsRoomForShortOnes() {
+        assertThat(new Request(false).grow(3 * MB)).isTrue();
+        Request oldest = new Request(true);
+        assertThat(oldest.grow(100_000)).isTrue();
+        for (int i = 0; i < 40; i++) {
+            assertThat(oldest.displaced).isFalse();
+            assertThat(new Request(false).grow(100_000)).isTrue();
+        }
+
+        assertThat(oldest.displaced).isTrue();
+        assertThat(oldest.grow(1)).isFalse();
+        assertThat(new Request(false).grow(100_000)).isFalse();
+        assertThat(new Request(false).grow(2000)).isTrue();
+    }
+
+    @Test
+    void staysWithinTheShareAndReturnsEverythingAfterRandomUse() {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            List<Request> requests = new ArrayList<>(List.of(new Request(false)));
+            for (int step = 0; step < 3000; step++) {
+                Request request = requests.get(random.nextInt(requests.size()));
+                int bytes = 1 + random.nextInt(1 << random.nextInt(23));
+                switch (random.nextInt(9)) {
+                    case 0 -> requests.add(new Request(random.nextBoolean()));
+                    case 1 -> request.await(bytes);
+                    case 2 -> request.shrink(bytes);
+                    case 3 -> request.unfinished(random.nextBoolean());
+                    case 4 -> request.close();
+                    case 5 -> memory.tick();
+                    default -> request.grow(bytes);
+                }
+                assertThat(share.usedBytes()).as("seed %d", seed).isBetween(0L, share.limitBytes());
+            }
+            requests.forEach(Request::close);
+            assertThat(share.usedBytes()).as("seed %d", seed).isZero();
+        }
+    }
+}

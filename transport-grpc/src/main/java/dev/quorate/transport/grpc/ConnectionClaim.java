@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.grpc;
+
+import dev.quorate.api.memory.RequestMemory;
+import io.netty.channel.Channel;
+
+/** Memory of bytes that belong to no request yet. If it is displaced, their connection is closed. */
+final class ConnectionClaim extends RequestMemory.Claim {
+    private final Channel connection;
+
+    ConnectionClaim(RequestMemory memory, Channel connection) {
+        super(memory);
+        this.connection = connection;
+        unfinished(true);
+    }
+
+    @Override
+    protected void displaced() {
+        ClientConnections.later(connection, () -> ClientConnections.abort(connection));
+    }
+}

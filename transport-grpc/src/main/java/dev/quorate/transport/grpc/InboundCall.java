@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.grpc;
+
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.RequestMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory of what a client sends on one stream. The request of a call counts until it is answered; in a call with
+ * several requests, each counts until its handler has got it. Confined to the event loop of the connection.
+ *
+ * <p>The prefix of a message states its length. gRPC gets no byte of a large message before there is room for all of
+ * it, so flow control stops the client meanwhile.
+ *
+ * <p>Source: gRPC, {@code doc/PROTOCOL-HTTP2.md}, Length-Prefixed-Message.
+ */
+final class InboundCall extends RequestMemory.Claim {
+    /** Memory of an open call, in Netty, gRPC and the member. */
+    private static final int CALL_BYTES = 1792;
+
+    /** Memory of a buffer that gRPC keeps, beside its content. It is ignored for long frames. */
+    private static final int BUFFER_BYTES = 128;
+
+    private static final int LONG_FRAME_BYTES = 2 << 10;
+
+    /** Room for the few short frames that a large message has. */
+    private static final int SPARE_BYTES = 16 * BUFFER_BYTES;
+
+    /** Longer headers let a call be displaced for as long as it keeps them. */
+    private static final int USUAL_HEADER_BYTES = 16 << 10;
+
+    private static final int PREFIX_BYTES = 5;
+    private static final int LARGE_WINDOW_BYTES = 1 << 20;
+
+    private final InboundCalls calls;
+    private final Http2Stream stream;
+    private int headerBytes;
+    private boolean open = true;
+
+    /** Bytes that a call with several requests has in the share for connections; 0 for other calls. */
+    private int streamBytes;
+
+    /** Position in the current message. */
+    private int prefixBytes;
+
+    private long messageBytes;
+    private long missingBytes;
+
+    /** Messages that have arrived completely; in a call with several, only those that the handler has not got. */
+    private int messages;
+
+    /** Counted bytes of messages, and the part of them that has not arrived yet. */
+    private long heldBytes;
+
+    private long reservedBytes;
+    private boolean roomRequested;
+
+    /** Frames that wait for room for {@link #wantedBytes} of their message; null while there is room. */
+    private @Nullable Queue<ByteBuf> waiting;
+
+    private long wantedBytes;
+
+    /** Frames of a call with several requests that gRPC has not read to their end. */
+    private @Nullable Queue<ByteBuf> unread;
+
+    private boolean halfClosed;
+    private boolean answered;
+    private boolean widened;
+    private boolean displaceable;
+
+    InboundCall(InboundCalls calls, Http2Stream stream) {
+        super(calls.memory());
+        this.calls = calls;
+        this.stream = stream;
+    }
+
+    /** Counts the call and its headers, and returns whether there is room. */
+    boolean open(int bytesOfHeaders) {
+        headerBytes = bytesOfHeaders;
+        return grow(CALL_BYTES + bytesOfHeaders);
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    /** Moves a call with several requests to the share for connections, and returns whether there is room. */
+    boolean becomeStream() {
+        int bytes = CALL_BYTES + (headerBytes > USUAL_HEADER_BYTES ? 0 : headerBytes);
+        if (!calls.connection().takeForStream(bytes, calls.hasManyStreams())) {
+            return false;
+        }
+        streamBytes = bytes;
+        unread = new ArrayDeque<>(1);
+        shrink(bytes);
+        return true;
+    }
+
+    /** Called with each DATA frame. */
+    void receive(ByteBuf data, boolean endOfStream) throws Http2Exception {
+        int length = data.readableBytes();
+        boolean first = heldBytes == 0 && unread == null;
+        halfClosed = endOfStream;
+        follow(data);
+        boolean kept = length > 0 && !(first && messages == 1 && prefixBytes == 0);
+        long bytes = kept ? memoryOf(length) : length;
+        if (!reserve(bytes - reservedBytes) || !prepareForLargeMessage()) {
+            calls.refuse(stream);
+            return;
+        }
+        reservedBytes -= bytes;
+        arrived(length);
+        // Without a copy, gRPC would keep the whole direct buffer in which the frame arrived.
+        ByteBuf frame = kept ? Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data)) : data;
+        if (kept && unread != null) {
+            unread.add(frame);
+        }
+        if (waiting != null) {
+            if (kept) {
+                waiting.add(frame);
+            }
+        } else if (length > 0 || endOfStream) {
+            calls.pass(stream, frame, endOfStream);
+        }
+    }
+
+    private static int memoryOf(int frameBytes) {
+        return frameBytes < LONG_FRAME_BYTES ? frameBytes + BUFFER_BYTES : frameBytes;
+    }
+
+    private boolean reserve(long bytes) {
+        if (bytes <= 0) {
+            return true;
+        }
+        heldBytes += bytes;
+        reservedBytes += bytes;
+        return grow(bytes);
+    }
+
+    /** Reserves what the client can send at once, and queues for the rest. Returns whether there is room to wait. */
+    private boolean prepareForLargeMessage() {
+        if (roomRequested
+                || waiting != null
+                || prefixBytes < PREFIX_BYTES
+                || messageBytes <= MemoryShare.SMALL_BYTES
+                || messageBytes > calls.messageBytesMax()) {
+            return true;
+        }
+        roomRequested = true;
+        long atOnce = Math.max(0, InboundCalls.STREAM_WINDOW_BYTES - (messageBytes - missingBytes));
+        if (!reserve(atOnce + SPARE_BYTES)) {
+            return false;
+        }
+        waiting = new ArrayDeque<>();
+        wantedBytes = missingBytes - atOnce;
+        await(wantedBytes);
+        return true;
+    }
+
+    /** Follows the boundaries of messages. */
+    private void follow(ByteBuf data) {
+        int at = data.readerIndex();
+        while (at < data.writerIndex()) {
+            if (prefixBytes < PREFIX_BYTES) {
+                messageBytes = prefixBytes == 0 ? 0 : messageBytes << Byte.SIZE | data.getUnsignedByte(at);
+                missingBytes = messageBytes;
+                prefixBytes++;
+                at++;
+            } else {
+                int count = (int) Math.min(missingBytes, data.writerIndex() - at);
+                missingBytes -= count;
+                at += count;
+            }
+            if (prefixBytes == PREFIX_BYTES && missingBytes == 0) {
+                prefixBytes = 0;
+                roomRequested = false;
+                messages++;
+            }
+        }
+    }
+
+    @Override
+    protected void admitted() {
+        calls.later(this::resume);
+    }
+
+    private void resume() throws Http2Exception {
+        Queue<ByteBuf> frames = waiting;
+        if (frames == null) {
+            return;
+        }
+        waiting = null;
+        heldBytes += wantedBytes;
+        reservedBytes += wantedBytes;
+        if (!widened) {
+            widened = true;
+            calls.widen(stream, LARGE_WINDOW_BYTES);
+        }
+        while (open && !frames.isEmpty()) {
+            calls.pass(stream, frames.remove(), frames.isEmpty() && halfClosed);
+        }
+        settle();
+    }
+
+    /**
+     * Called when the handler gets a message.
+     *
+     * @param length of the message after decompression
+     * @return whether there is room for it
+     */
+    boolean delivered(int length) {
+        if (unread == null) {
+            return reserve(length - heldBytes);
+        }
+        messages--;
+        long unneeded = 0;
+        while (!unread.isEmpty() && !unread.element().isReadable()) {
+            unneeded += memoryOf(unread.remove().capacity());
+        }
+        if (prefixBytes == 0) {
+            unneeded += reservedBytes;
+            reservedBytes = 0;
+        }
+        heldBytes -= unneeded;
+        shrink(unneeded);
+        if (displaceable) {
+            displaceable = false; // it has made progress, so it becomes the newest
+            unfinished(false);
+            settle();
+        }
+        return true;
+    }
+
+    /** Called when the handler has closed the call. May be called on any thread. */
+    void answered() {
+        if (!calls.connection().channel().eventLoop().inEventLoop()) {
+            calls.later(this::answered);
+        } else if (open) {
+            answered = true;
+            if (heldBytes > SPARE_BYTES && prefixBytes == 0 && waiting == null && unread == null) {
+                shrink(heldBytes); // a client that does not read the response keeps the stream open
+                heldBytes = 0;
+                reservedBytes = 0;
+            }
+            settle();
+        }
+    }
+
+    /** Lets the call be displaced for as long as it holds memory that only its client can free. */
+    void settle() {
+        boolean now = prefixBytes > 0
+                || messages != (unread == null ? 1 : 0)
+                || headerBytes > USUAL_HEADER_BYTES
+                || (answered && !halfClosed);
+        if (open && now != displaceable) {
+            displaceable = now;
+            unfinished(now);
+        }
+    }
+
+    @Override
+    protected void displaced() {
+        calls.later(() -> calls.refuse(stream));
+    }
+
+    /** Called when the stream is closed or refused. */
+    void end() {
+        open = false;
+        waiting = null;
+        close();
+        calls.connection().releaseForStream(streamBytes);
+    }
+}
