@@ -3,6 +3,7 @@ package dev.quorate.schema;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.DowngradeInfo;
+import dev.quorate.api.text.JsonWriter;
 import org.apiguardian.api.API;
 
 /** Encoding of the downgrade status in bucket {@code cluster}: a JSON object. */

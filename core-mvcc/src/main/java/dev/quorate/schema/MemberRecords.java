@@ -3,6 +3,7 @@ package dev.quorate.schema;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.text.JsonWriter;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,6 +3,7 @@ package dev.quorate.schema;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class V2StoreRecord {
     private String file(String action, String path, String value) {
         int index = events.size() + 1;
         events.add("{\"action\":\"" + action + "\",\"node\":{\"key\":\"" + path + "\",\"value\":"
-                + JsonWriter.text(value) + ",\"modifiedIndex\":" + index + ",\"createdIndex\":" + index + "}}");
+                + JsonWriter.quote(value) + ",\"modifiedIndex\":" + index + ",\"createdIndex\":" + index + "}}");
         return node(path, index, value, "null");
     }
 
@@ -115,7 +116,7 @@ public final class V2StoreRecord {
 
     private static String node(String path, int index, String value, String children) {
         return "{\"Path\":\"" + path + "\",\"CreatedIndex\":" + index + ",\"ModifiedIndex\":" + index
-                + ",\"ExpireTime\":\"" + NO_EXPIRY + "\",\"Value\":" + JsonWriter.text(value) + ",\"Children\":"
+                + ",\"ExpireTime\":\"" + NO_EXPIRY + "\",\"Value\":" + JsonWriter.quote(value) + ",\"Children\":"
                 + children + "}";
     }
 

@@ -2,6 +2,7 @@
 package dev.quorate.schema;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.JsonWriter;
 import org.apiguardian.api.API;
 
 /**

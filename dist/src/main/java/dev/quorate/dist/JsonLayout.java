@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import dev.quorate.api.text.JsonWriter;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -41,7 +42,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
                     .append('\t')
                     .append(caller)
                     .append('\t');
-            escape(line, event.getFormattedMessage());
+            JsonWriter.escape(line, event.getFormattedMessage(), JsonWriter.Escapes.LOG);
             StringBuilder fields = new StringBuilder();
             appendFields(fields, event);
             if (!fields.isEmpty()) {
@@ -101,29 +102,6 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     }
 
     private static void quote(StringBuilder line, String text) {
-        line.append('"');
-        escape(line, text);
-        line.append('"');
-    }
-
-    /** Escapes quotes, backslashes, line breaks and control characters. */
-    private static void escape(StringBuilder line, String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> line.append("\\\"");
-                case '\\' -> line.append("\\\\");
-                case '\n' -> line.append("\\n");
-                case '\t' -> line.append("\\t");
-                case '\r' -> line.append("\\r");
-                default -> {
-                    if (Character.isISOControl(c)) {
-                        line.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        line.append(c);
-                    }
-                }
-            }
-        }
+        JsonWriter.quote(line, text, JsonWriter.Escapes.LOG);
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.ctl.print;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.ctl.io.Output;
 import java.util.Base64;
 import java.util.List;
@@ -184,32 +185,7 @@ public final class Json {
      * @return this
      */
     public Json textValue(String value) {
-        StringBuilder quoted = new StringBuilder(value.length() + 2).append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char next = value.charAt(i);
-            switch (next) {
-                case '"', '\\' -> quoted.append('\\').append(next);
-                case '\n' -> quoted.append("\\n");
-                case '\r' -> quoted.append("\\r");
-                case '\t' -> quoted.append("\\t");
-                case '\b' -> quoted.append("\\b");
-                case '\f' -> quoted.append("\\f");
-                case '<', '>', '&', '\u2028', '\u2029' -> escape(quoted, next);
-                default -> {
-                    if (next < ' ') {
-                        escape(quoted, next);
-                    } else {
-                        quoted.append(next);
-                    }
-                }
-            }
-        }
-        return literal(quoted.append('"').toString());
-    }
-
-    private static void escape(StringBuilder out, char character) {
-        String digits = Integer.toHexString(character);
-        out.append("\\u").append("0".repeat(4 - digits.length())).append(digits);
+        return literal(JsonWriter.quote(value));
     }
 
     /**

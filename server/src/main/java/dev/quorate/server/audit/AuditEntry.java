@@ -3,6 +3,7 @@ package dev.quorate.server.audit;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.text.JsonWriter;
 import java.time.Instant;
 import java.util.Base64;
 
@@ -104,17 +105,6 @@ record AuditEntry(
     }
 
     private static void quote(StringBuilder line, String value) {
-        line.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char part = value.charAt(i);
-            if (part == '"' || part == '\\') {
-                line.append('\\').append(part);
-            } else if (part < ' ' || part == '\u007f' || part == '\u2028' || part == '\u2029') {
-                line.append(String.format(java.util.Locale.ROOT, "\\u%04x", (int) part));
-            } else {
-                line.append(part);
-            }
-        }
-        line.append('"');
+        JsonWriter.quote(line, value, JsonWriter.Escapes.LOG);
     }
 }

@@ -69,7 +69,7 @@ class AuditLogTest {
         assertThat(lines())
                 .containsExactly(
                         "{\"time\":\"2027-01-15T08:00:00.123Z\",\"user\":\"alice\",\"client\":\"10.0.0.1:5000\","
-                                + "\"method\":\"KV/Put\",\"keys\":[{\"key\":\"a\\\"b\\u000a\\\\\"}],"
+                                + "\"method\":\"KV/Put\",\"keys\":[{\"key\":\"a\\\"b\\n\\\\\"}],"
                                 + "\"outcome\":\"ok\",\"revision\":7}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");

@@ -2,11 +2,11 @@
 package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Locale;
 
 /** JSON that is written piece by piece. Not thread-safe. */
 final class JsonText {
@@ -52,20 +52,9 @@ final class JsonText {
 
     /** Writes a string. */
     JsonText string(Bytes utf8) {
-        out.write('"');
-        for (int i = 0; i < utf8.length(); i++) {
-            byte part = utf8.at(i);
-            int escape = "\b\f\n\r\t\\\"".indexOf(part);
-            if (escape >= 0) {
-                out.write('\\');
-                out.write("bfnrt\\\"".charAt(escape));
-            } else if (part >= 0 && part < ' ') {
-                raw(String.format(Locale.ROOT, "\\u%04x", part));
-            } else {
-                out.write(part);
-            }
-        }
-        out.write('"');
+        StringBuilder quoted = new StringBuilder(utf8.length() + 2);
+        JsonWriter.quote(quoted, utf8.toUtf8(), JsonWriter.Escapes.MINIMAL);
+        out.writeBytes(quoted.toString().getBytes(StandardCharsets.UTF_8));
         return this;
     }
 }

@@ -4,7 +4,7 @@ package dev.quorate.transport.http.status;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
-import dev.quorate.transport.http.route.Json;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
@@ -38,7 +38,7 @@ final class DebugVars {
     }
 
     private static String commandLine() {
-        return arguments().stream().map(Json::quote).collect(Collectors.joining(",", "[", "]"));
+        return arguments().stream().map(JsonWriter::quote).collect(Collectors.joining(",", "[", "]"));
     }
 
     /** Reads {@code /proc} if there is one, because {@link ProcessHandle} omits long command lines. */

@@ -3,7 +3,7 @@ package dev.quorate.transport.http.status;
 
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.transport.http.route.Json;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Query;
 import java.util.HashSet;
@@ -42,7 +42,7 @@ final class HealthPages {
 
     /** Returns the page for an outcome of the checks: an empty reason means that all have passed. */
     Page page(String reason) {
-        String body = "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":" + Json.quote(reason) + "}";
+        String body = "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":" + JsonWriter.quote(reason) + "}";
         if (reason.isEmpty()) {
             successes.add(1);
             return Page.ok(Page.TEXT, body);

@@ -7,9 +7,9 @@ import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
-import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.RouteSet;
 import java.io.ByteArrayOutputStream;
@@ -93,9 +93,9 @@ public final class StatusRoutes implements RouteSet {
         String storage = health.storageVersion();
         return Page.ok(
                 "application/json",
-                "{\"etcdserver\":" + Json.quote(EtcdVersion.SERVER) + ",\"etcdcluster\":"
-                        + Json.quote(health.clusterVersion()) + ",\"storage\":"
-                        + Json.quote(storage.isEmpty() ? "unknown" : storage) + "}");
+                "{\"etcdserver\":" + JsonWriter.quote(EtcdVersion.SERVER) + ",\"etcdcluster\":"
+                        + JsonWriter.quote(health.clusterVersion()) + ",\"storage\":"
+                        + JsonWriter.quote(storage.isEmpty() ? "unknown" : storage) + "}");
     }
 
     private CompletableFuture<Page> metrics(HttpRequest request) {

@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
-import dev.quorate.transport.http.route.Json;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Page;
 import java.util.Map;
 
@@ -17,7 +17,7 @@ final class ErrorPages {
     private ErrorPages() {}
 
     static Page message(int status, String message) {
-        String body = "{\"message\":" + Json.quote(message) + "}";
+        String body = "{\"message\":" + JsonWriter.quote(message) + "}";
         return new Page(status, Map.of(Page.TYPE, "application/json"), Bytes.utf8(body));
     }
 

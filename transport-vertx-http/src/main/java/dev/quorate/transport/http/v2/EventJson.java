@@ -2,9 +2,9 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.keys.v2.KeyEvent;
 import dev.quorate.keys.v2.Node;
-import dev.quorate.transport.http.route.Json;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,10 +75,10 @@ final class EventJson {
         text.append('{');
         firstField = true;
         if (node.key().length() > 1) { // the root has none
-            field("key", Json.quote(node.key()));
+            field("key", JsonWriter.quote(node.key()));
         }
         if (node.value() != null) {
-            field("value", Json.quote(node.value().toUtf8()));
+            field("value", JsonWriter.quote(node.value().toUtf8()));
         }
         if (node.directory()) {
             field("dir", "true");
@@ -117,7 +117,7 @@ final class EventJson {
         if (time.indexOf('.') > 0) {
             time = time.replaceFirst("0+Z$", "Z");
         }
-        field("expiration", Json.quote(time));
+        field("expiration", JsonWriter.quote(time));
         long seconds = Math.floorDiv(expiration.toEpochMilli() - nowMillis + MILLIS - 1, MILLIS);
         if (seconds > 0) {
             field("ttl", Long.toString(seconds));

@@ -7,6 +7,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.keys.v2.Action;
 import dev.quorate.keys.v2.Condition;
 import dev.quorate.keys.v2.KeyEvent;
@@ -16,7 +17,6 @@ import dev.quorate.keys.v2.NodeWatch;
 import dev.quorate.transport.http.route.BodyTooLargeException;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
-import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.ReplyStream;
@@ -191,9 +191,9 @@ final class KeysHandler implements Handler {
         headers.put(Page.TYPE, "application/json");
         headers.put("X-Etcd-Cluster-Id", Long.toHexString(status.header().clusterId()));
         headers.put("X-Etcd-Index", Long.toString(index));
-        String cause = reason.isEmpty() ? "" : ",\"cause\":" + Json.quote(reason);
-        String body = "{\"errorCode\":" + code + ",\"message\":" + Json.quote(message) + cause + ",\"index\":" + index
-                + "}\n";
+        String cause = reason.isEmpty() ? "" : ",\"cause\":" + JsonWriter.quote(reason);
+        String body = "{\"errorCode\":" + code + ",\"message\":" + JsonWriter.quote(message) + cause + ",\"index\":"
+                + index + "}\n";
         return new Page(STATUS.getOrDefault(code, BAD_REQUEST), headers, Bytes.utf8(body));
     }
 }

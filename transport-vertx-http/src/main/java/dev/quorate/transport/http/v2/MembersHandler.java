@@ -12,10 +12,10 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
-import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -227,11 +227,11 @@ final class MembersHandler implements Handler {
     }
 
     private static String json(Member member) {
-        return "{\"id\":\"" + Long.toHexString(member.id()) + "\",\"name\":" + Json.quote(member.name())
+        return "{\"id\":\"" + Long.toHexString(member.id()) + "\",\"name\":" + JsonWriter.quote(member.name())
                 + ",\"peerURLs\":" + json(member.peerUrls()) + ",\"clientURLs\":" + json(member.clientUrls()) + "}";
     }
 
     private static String json(List<String> texts) {
-        return texts.stream().map(Json::quote).collect(Collectors.joining(",", "[", "]"));
+        return texts.stream().map(JsonWriter::quote).collect(Collectors.joining(",", "[", "]"));
     }
 }

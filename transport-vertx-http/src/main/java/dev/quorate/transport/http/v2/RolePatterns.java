@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.model.PermissionType;
-import dev.quorate.transport.http.route.Json;
+import dev.quorate.api.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -110,8 +110,8 @@ record RolePatterns(NavigableSet<String> read, NavigableSet<String> write) {
 
     /** Returns the role in JSON. etcd writes {@code null} for the lists of a new role. */
     String json(String role) {
-        return "{\"role\":" + Json.quote(role) + ",\"permissions\":{\"kv\":{\"read\":" + list(read) + ",\"write\":"
-                + list(write) + "}}}";
+        return "{\"role\":" + JsonWriter.quote(role) + ",\"permissions\":{\"kv\":{\"read\":" + list(read)
+                + ",\"write\":" + list(write) + "}}}";
     }
 
     private String list(NavigableSet<String> patterns) {
@@ -119,6 +119,6 @@ record RolePatterns(NavigableSet<String> read, NavigableSet<String> write) {
     }
 
     static String list(Collection<String> texts) {
-        return texts.stream().map(Json::quote).collect(Collectors.joining(",", "[", "]"));
+        return texts.stream().map(JsonWriter::quote).collect(Collectors.joining(",", "[", "]"));
     }
 }

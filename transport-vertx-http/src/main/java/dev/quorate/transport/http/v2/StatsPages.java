@@ -8,8 +8,8 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.HttpRequest;
-import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class StatsPages {
             boolean leads = status.leader() == status.header().memberId();
             return Page.ok(
                     JSON,
-                    "{\"name\":" + Json.quote(nameOf(list.members(), status)) + ",\"id\":\""
+                    "{\"name\":" + JsonWriter.quote(nameOf(list.members(), status)) + ",\"id\":\""
                             + Long.toHexString(status.header().memberId()) + "\",\"state\":\""
                             + (leads ? "StateLeader" : "StateFollower") + "\",\"startTime\":\"" + started
                             + "\",\"leaderInfo\":{\"leader\":\"" + Long.toHexString(status.leader())

@@ -5,8 +5,8 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
+import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.HttpRequest;
-import dev.quorate.transport.http.route.Json;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ record UserRequests(Auth auth, List<String> names) {
         return rolesOf(name)
                 .thenCompose(roles -> new RoleRequests(auth)
                         .jsonOf(roles)
-                        .thenApply(texts -> "{\"user\":" + Json.quote(name)
+                        .thenApply(texts -> "{\"user\":" + JsonWriter.quote(name)
                                 + (roles.isEmpty() ? "" : ",\"roles\":" + texts) + "}"));
     }
 
@@ -144,7 +144,7 @@ record UserRequests(Auth auth, List<String> names) {
     }
 
     private static String json(String name, String roles) {
-        return "{\"user\":" + Json.quote(name) + ",\"roles\":" + roles + "}";
+        return "{\"user\":" + JsonWriter.quote(name) + ",\"roles\":" + roles + "}";
     }
 
     /** In v3, a user can only have roles that exist. */

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.text;
+
+import dev.quorate.api.bytes.Bytes;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * Writes JSON strings, and flat objects in the format of Go's {@code encoding/json}. Unpaired surrogates, which stand
+ * for bytes that are not UTF-8, are replaced by U+FFFD. Not thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class JsonWriter {
+    /** Characters that are escaped although JSON allows them in a string. */
+    public enum Escapes {
+        /** None, as in the JSON of protobuf messages. */
+        MINIMAL,
+        /** {@code <}, {@code >}, {@code &}, U+2028 and U+2029, as in Go's {@code encoding/json}. */
+        HTML,
+        /** All control characters, U+2028 and U+2029, so that a text cannot forge a line or control a terminal. */
+        LOG;
+
+        private boolean includes(char c) {
+            boolean separator = c == 0x2028 || c == 0x2029;
+            return (this == HTML && (separator || c == '<' || c == '>' || c == '&'))
+                    || (this == LOG && (separator || Character.isISOControl(c)));
+        }
+    }
+
+    private static final String HEX = "0123456789abcdef";
+
+    private final StringBuilder out = new StringBuilder(128).append('{');
+
+    /** Writes an unsigned number. */
+    public JsonWriter number(String name, long unsigned) {
+        name(name).append(Long.toUnsignedString(unsigned));
+        return this;
+    }
+
+    /** Writes a boolean. */
+    public JsonWriter bool(String name, boolean value) {
+        name(name).append(value);
+        return this;
+    }
+
+    /** Writes a string. */
+    public JsonWriter string(String name, String value) {
+        quote(name(name), value, Escapes.HTML);
+        return this;
+    }
+
+    /** Writes an array of strings. Writes an empty list as null, as Go does for a nil slice. */
+    public JsonWriter strings(String name, List<String> values) {
+        name(name);
+        if (values.isEmpty()) {
+            out.append("null");
+            return this;
+        }
+        for (int i = 0; i < values.size(); i++) {
+            quote(out.append(i == 0 ? '[' : ','), values.get(i), Escapes.HTML);
+        }
+        out.append(']');
+        return this;
+    }
+
+    /** Writes an unsigned number. */
+    public JsonWriter numbersIfAny(String name, List<Long> unsigned) {
+        if (!unsigned.isEmpty()) {
+            name(name);
+            for (int i = 0; i < unsigned.size(); i++) {
+                out.append(i == 0 ? '[' : ',').append(Long.toUnsignedString(unsigned.get(i)));
+            }
+            out.append(']');
+        }
+        return this;
+    }
+
+    /** Ends the object and returns it in UTF-8. */
+    public Bytes toBytes() {
+        return Bytes.utf8(toText());
+    }
+
+    /** Ends the object and returns it. */
+    public String toText() {
+        return out.append('}').toString();
+    }
+
+    /** Returns a string in quotation marks, as Go's {@code encoding/json} writes it. */
+    public static String quote(String value) {
+        return quote(new StringBuilder(value.length() + 16), value, Escapes.HTML)
+                .toString();
+    }
+
+    /** Appends a string in quotation marks. Returns {@code out}. */
+    public static StringBuilder quote(StringBuilder out, String value, Escapes escapes) {
+        return escape(out.append('"'), value, escapes).append('"');
+    }
+
+    private StringBuilder name(String name) {
+        if (out.length() > 1) {
+            out.append(',');
+        }
+        return out.append('"').append(name).append("\":");
+    }
+
+    /** Appends a string without quotation marks. Returns {@code out}. */
+    public static StringBuilder escape(StringBuilder out, String value, Escapes escapes) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (Character.isHighSurrogate(c)
+                    && i + 1 < value.length()
+                    && Character.isLowSurrogate(value.charAt(i + 1))) {
+                out.append(c).append(value.charAt(++i));
+            } else {
+                append(out, c, escapes);
+            }
+        }
+        return out;
+    }
+
+    private static void append(StringBuilder out, char c, Escapes escapes) {
+        switch (c) {
+            case '"' -> out.append("\\\"");
+            case '\\' -> out.append("\\\\");
+            case '\b' -> out.append("\\b");
+            case '\f' -> out.append("\\f");
+            case '\n' -> out.append("\\n");
+            case '\r' -> out.append("\\r");
+            case '\t' -> out.append("\\t");
+            default -> {
+                if (c < ' ' || escapes.includes(c)) {
+                    appendUnicodeEscape(out, c);
+                } else if (Character.isSurrogate(c)) {
+                    appendUnicodeEscape(out, (char) 0xFFFD);
+                } else {
+                    out.append(c);
+                }
+            }
+        }
+    }
+
+    private static void appendUnicodeEscape(StringBuilder out, char c) {
+        out.append("\\u");
+        for (int shift = 12; shift >= 0; shift -= 4) {
+            out.append(HEX.charAt(c >> shift & 0xF));
+        }
+    }
+}

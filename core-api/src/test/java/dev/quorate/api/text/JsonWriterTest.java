@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.text.JsonWriter.Escapes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class JsonWriterTest {
+    private static String quoted(String text, Escapes escapes) {
+        return JsonWriter.quote(new StringBuilder(), text, escapes).toString();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Escapes.class)
+    void escapesWhatJsonRequires(Escapes escapes) {
+        assertThat(quoted("\"\\/\b\f\n\r\t\0\037\u00e9\ud83d\ude00\udc80\ud83d", escapes))
+                .isEqualTo("\"\\\"\\\\/\\b\\f\\n\\r\\t\\u0000\\u001f\u00e9\ud83d\ude00\\ufffd\\ufffd\"");
+    }
+
+    @Test
+    void escapesFurtherCharactersForHtmlAndLogs() {
+        String text = "<>&\177\233\u2028\u2029";
+
+        assertThat(quoted(text, Escapes.MINIMAL)).isEqualTo('"' + text + '"');
+        assertThat(quoted(text, Escapes.LOG)).isEqualTo("\"<>&\\u007f\\u009b\\u2028\\u2029\"");
+        assertThat(JsonWriter.quote(text)).isEqualTo("\"\\u003c\\u003e\\u0026\177\233\\u2028\\u2029\"");
+    }
+}
