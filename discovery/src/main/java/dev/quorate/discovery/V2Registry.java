@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.discovery;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.discovery.DiscoverySettings;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,6 @@ final class V2Registry implements Registry {
     private static final String CONFIG = "_config";
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Also detects a lost connection, because the HTTP client has no TCP keep-alive. */
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
 
     private static final int NOT_FOUND = 404;
@@ -39,13 +36,13 @@ final class V2Registry implements Registry {
     private static final int KEY_NOT_FOUND = 100;
     private static final int KEY_EXISTS = 105;
 
-    private final HttpClient client;
+    private final HttpCaller client;
     private final String directory;
     private final Duration requestTimeout;
     private final Duration waitTimeout;
     private long index;
 
-    private V2Registry(HttpClient client, String directory, Duration requestTimeout, Duration waitTimeout) {
+    private V2Registry(HttpCaller client, String directory, Duration requestTimeout, Duration waitTimeout) {
         this.requestTimeout = requestTimeout;
         this.waitTimeout = waitTimeout;
         this.client = client;
@@ -58,17 +55,15 @@ final class V2Registry implements Registry {
 
     /** Opens a registry with time limits for a whole exchange: one for watches, and one for other requests. */
     static V2Registry open(DiscoverySettings settings, Duration requestTimeout, Duration waitTimeout) {
-        HttpClient.Builder client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NORMAL)
-                .connectTimeout(requestTimeout);
+        ProxySelector proxies = null;
         if (!settings.proxy().isEmpty()) {
             MemberUrl proxy = MemberUrl.parse(
                     settings.proxy().startsWith("http") ? settings.proxy() : "http://" + settings.proxy());
             int port = proxy.port() < 0 ? 80 : proxy.port();
-            client.proxy(ProxySelector.of(new InetSocketAddress(proxy.host(), port)));
+            proxies = ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), port));
         }
-        return new V2Registry(client.build(), settings.url().replaceFirst("/+$", ""), requestTimeout, waitTimeout);
+        return new V2Registry(
+                new HttpCaller(null, proxies), settings.url().replaceFirst("/+$", ""), requestTimeout, waitTimeout);
     }
 
     @Override
@@ -106,9 +101,12 @@ final class V2Registry implements Registry {
     public void register(String id, String value) throws IOException {
         String body = "value=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
         Map<?, ?> answer = send(
-                request("/" + id + "?prevExist=false")
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .PUT(HttpRequest.BodyPublishers.ofString(body)),
+                new HttpCaller.Request(
+                        "PUT",
+                        url("/" + id + "?prevExist=false"),
+                        Map.of("Content-Type", "application/x-www-form-urlencoded"),
+                        Bytes.utf8(body),
+                        0),
                 requestTimeout);
         if (errorOf(answer) == KEY_EXISTS) {
             throw new IOException("discovery: found duplicate id");
@@ -134,52 +132,57 @@ final class V2Registry implements Registry {
 
     @Override
     public void close() {
-        // the HTTP client has no close method; it is garbage-collected
+        client.close();
     }
 
-    private HttpRequest.Builder request(String rest) throws IOException {
+    private URI url(String rest) throws IOException {
         try {
-            return HttpRequest.newBuilder(URI.create(directory + rest));
+            URI url = URI.create(directory + rest);
+            if (!directory.matches("(?i)https?://[^/].*")) {
+                throw new IOException("discovery: invalid URL");
+            }
+            return url;
         } catch (IllegalArgumentException e) {
             throw new IOException("discovery: invalid URL", e);
         }
     }
 
     private Map<?, ?> get(String rest, Duration timeout) throws IOException {
-        return send(request(rest), timeout);
+        return send(HttpCaller.Request.get(url(rest), 0), timeout);
     }
 
-    /** Sends a request and reads its response in time. The timeout of a request would end with the headers. */
-    private HttpResponse<String> exchange(HttpRequest request, Duration timeout) throws IOException {
-        Future<HttpResponse<String>> response = client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    /** Sends a request and reads its response in time. */
+    private HttpCaller.Response exchange(HttpCaller.Request request, Duration timeout) throws IOException {
+        Future<HttpCaller.Response> response = client.fetch(request, timeout);
         try {
-            return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return response.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the discovery service");
         } catch (ExecutionException e) {
-            throw new UnavailableException(Objects.requireNonNullElse(e.getCause(), e));
-        } catch (TimeoutException e) {
-            throw new UnavailableException("no complete response within " + DurationText.format(timeout), e);
+            throw e.getCause() instanceof TimeoutException late
+                    ? new UnavailableException("no complete response within " + DurationText.format(timeout), late)
+                    : new UnavailableException(Objects.requireNonNullElse(e.getCause(), e));
         } finally {
             response.cancel(true); // closes the connection of an unfinished exchange
         }
     }
 
-    private Map<?, ?> send(HttpRequest.Builder request, Duration timeout) throws IOException {
-        HttpResponse<String> response = exchange(request.build(), timeout);
-        if (response.statusCode() >= SERVER_ERROR) {
-            throw new UnavailableException("status " + response.statusCode());
+    private Map<?, ?> send(HttpCaller.Request request, Duration timeout) throws IOException {
+        HttpCaller.Response response = exchange(request, timeout);
+        if (response.status() >= SERVER_ERROR) {
+            throw new UnavailableException("status " + response.status());
         }
         if (response.body().isEmpty()) { // a watch without an event
             return Map.of();
         }
         if (!(JsonTree.parse(response.body()) instanceof Map<?, ?> answer)) {
             throw new IOException("discovery: bad discovery endpoint"
-                    + (response.statusCode() == NOT_FOUND ? " (its server needs --enable-v2)" : ""));
+                    + (response.status() == NOT_FOUND ? " (its server needs --enable-v2)" : ""));
         }
-        if (request.build().uri().getQuery().equals("quorum=true")) {
-            index = response.headers().firstValueAsLong("X-Etcd-Index").orElse(0);
+        if ("quorum=true".equals(request.url().getQuery())) {
+            String header = response.headers().getOrDefault("X-Etcd-Index", "");
+            index = header.matches("[0-9]{1,18}") ? Long.parseLong(header) : 0;
         }
         return answer;
     }

@@ -42,6 +42,7 @@ class ArchitectureTest {
     private static final String API = "dev.quorate.api..";
     private static final String BYTES = "dev.quorate.api.bytes";
     private static final String FILES = "dev.quorate.files";
+    private static final String CONNECT = "dev.quorate.connect";
     private static final String PLATFORM = "dev.quorate.api.platform";
     private static final String URLS = "dev.quorate.api.url";
     private static final String SPI = "dev.quorate.raft.spi";
@@ -151,6 +152,7 @@ class ArchitectureTest {
                         List.of(
                                 API,
                                 SPI,
+                                CONNECT,
                                 "dev.quorate.migrate.store",
                                 "dev.quorate.raft.log",
                                 "dev.quorate.server.boot",
@@ -161,6 +163,7 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.storage.h2"), List.of(API, FILES, "org.h2.."), 8),
                 new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
+                new Line(List.of(CONNECT), List.of(API, "dev.quorate.security"), 4),
                 new Line(
                         List.of("dev.quorate.security"),
                         List.of(
@@ -257,7 +260,13 @@ class ArchitectureTest {
         return Stream.of(
                 new Line(
                         List.of("dev.quorate.discovery"),
-                        List.of(API, SLF4J, "dev.quorate.ctl.client", "dev.quorate.ctl.io", "com.fasterxml.jackson.."),
+                        List.of(
+                                API,
+                                SLF4J,
+                                CONNECT,
+                                "dev.quorate.ctl.client",
+                                "dev.quorate.ctl.io",
+                                "com.fasterxml.jackson.."),
                         6),
                 new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, "io.netty.."), 5),
                 new Line(List.of("dev.quorate.proxy.service"), List.of(API, SLF4J, "com.fasterxml.jackson.core.."), 20),
@@ -270,6 +279,7 @@ class ArchitectureTest {
                         List.of(
                                 API,
                                 SLF4J,
+                                CONNECT,
                                 "dev.quorate.proxy.cluster",
                                 "dev.quorate.proxy.service",
                                 "dev.quorate.proxy.tcp",
@@ -308,6 +318,7 @@ class ArchitectureTest {
                         List.of(
                                 API,
                                 FILES,
+                                CONNECT,
                                 "dev.quorate.ctl.browse",
                                 "dev.quorate.ctl.line",
                                 "dev.quorate.ctl.offline",

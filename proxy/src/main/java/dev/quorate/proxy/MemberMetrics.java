@@ -2,15 +2,12 @@
 package dev.quorate.proxy;
 
 import dev.quorate.api.security.Tls;
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,39 +16,30 @@ final class MemberMetrics {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int OK = 200;
 
-    private final Tls.@Nullable Credentials tls;
+    private final String scheme;
+    private final HttpCaller http;
     private final Supplier<String> endpoint;
-    private @Nullable HttpClient client; // guarded by this; created by the first request
+    private CompletableFuture<String> latest = CompletableFuture.completedFuture(""); // guarded by this
 
     MemberMetrics(Tls.@Nullable Credentials tls, Supplier<String> endpoint) {
-        this.tls = tls;
+        this.scheme = tls == null ? "http://" : "https://";
+        this.http = new HttpCaller(tls == null ? null : tls::newContext, null);
         this.endpoint = endpoint;
     }
 
-    CompletableFuture<String> read() {
-        String address = endpoint.get();
-        String url = (address.contains("://") ? "" : tls == null ? "http://" : "https://") + address + "/metrics";
-        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(
-                        HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
-        return exchange.copy()
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) // that of a request would end with the headers
-                .whenComplete((response, failure) -> exchange.cancel(true))
-                .thenApply(response -> {
-                    if (response.statusCode() != OK) {
-                        throw new UncheckedIOException(new IOException(url + ": status " + response.statusCode()));
-                    }
-                    return response.body();
-                });
-    }
-
-    private synchronized HttpClient client() {
-        HttpClient known = client;
-        if (known == null) {
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-            known = (tls == null ? builder : builder.sslContext(tls.newContext())).build();
-            client = known;
+    /** Concurrent callers share one request, since each request has a thread. */
+    synchronized CompletableFuture<String> read() {
+        if (latest.isDone()) {
+            String address = endpoint.get();
+            String url = (address.contains("://") ? "" : scheme) + address + "/metrics";
+            latest = http.fetch(HttpCaller.Request.get(URI.create(url), 0), TIMEOUT)
+                    .thenApply(response -> {
+                        if (response.status() != OK) {
+                            throw new UncheckedIOException(new IOException(url + ": status " + response.status()));
+                        }
+                        return response.body();
+                    });
         }
-        return known;
+        return latest.copy();
     }
 }

@@ -6,11 +6,15 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.apiguardian.api.API;
 
 /**
@@ -69,6 +73,28 @@ public final class PemTls implements TlsProvider {
                         settings.rules(),
                         null,
                         new SystemResolver()));
+    }
+
+    /**
+     * Returns the credentials of a client without flags for certificates: the trust store and the key store of the JVM,
+     * under the same rules as files.
+     */
+    @API(status = API.Status.INTERNAL)
+    public static Tls.Credentials ofPlatform() throws IOException {
+        Tls.Credentials anonymous = new PemTls().loadClient(TlsSettings.NONE);
+        String file = System.getProperty("javax.net.ssl.keyStore", "");
+        if (file.isEmpty()) {
+            return anonymous;
+        }
+        char[] password =
+                System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+        try {
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(KeyStore.getInstance(Path.of(file).toFile(), password), password);
+            return new Tls.Credentials((X509ExtendedKeyManager) keys.getKeyManagers()[0], anonymous.trust());
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("tls: cannot read the key store " + file + ": " + FailureText.of(e), e);
+        }
     }
 
     private static void requireBoth(TlsFiles files) throws IOException {

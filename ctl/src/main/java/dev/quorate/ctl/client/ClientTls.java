@@ -6,17 +6,12 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsSettings;
-import dev.quorate.security.CertificateErrors;
+import dev.quorate.connect.Sockets;
 import dev.quorate.security.PemTls;
 import java.io.IOException;
 import java.net.Socket;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 
 /** TLS connections under the same certificate rules as those of a member. Loaded only by commands that use TLS. */
 final class ClientTls {
@@ -47,28 +42,9 @@ final class ClientTls {
         return credentials.newContext();
     }
 
-    SSLSocketFactory socketFactory() {
-        return context().getSocketFactory();
-    }
-
     /** Performs the handshake on a connected socket. */
     SSLSocket connect(Socket socket, Endpoint endpoint) throws IOException {
         String name = serverName.isEmpty() ? endpoint.serverName() : serverName;
-        SSLSocket secured = (SSLSocket) socketFactory().createSocket(socket, name, endpoint.port(), true);
-        SSLParameters parameters = secured.getSSLParameters();
-        parameters.setApplicationProtocols(new String[] {"h2"});
-        secured.setSSLParameters(parameters);
-        try {
-            secured.startHandshake();
-        } catch (SSLException e) {
-            Optional<String> reason = CertificateErrors.ofHandshake(e);
-            if (reason.isEmpty()) {
-                throw e;
-            }
-            SSLException refusal = new SSLHandshakeException(reason.get());
-            refusal.addSuppressed(e); // a cause would be shown instead of the reason
-            throw refusal;
-        }
-        return secured;
+        return Sockets.secure(socket, context(), name, endpoint.port(), "h2");
     }
 }

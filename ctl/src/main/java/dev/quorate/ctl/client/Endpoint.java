@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
-import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.connect.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketOption;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +89,7 @@ record Endpoint(String text, String host, int port, String socket, Security secu
     /** Connects, and performs the handshake of TLS unless {@code tls} is null. */
     Socket connect(@Nullable ClientTls tls, int timeoutMillis) throws IOException {
         Socket plain = socket.isEmpty()
-                ? dial(InetAddress.getAllByName(host), port, timeoutMillis)
+                ? Sockets.dial(InetAddress.getAllByName(host), port, timeoutMillis)
                 : UnixSocket.connect(socket);
         try {
             if (tls == null) {
@@ -102,32 +100,6 @@ record Endpoint(String text, String host, int port, String socket, Security secu
         } catch (IOException | RuntimeException e) {
             plain.close();
             throw e;
-        }
-    }
-
-    /**
-     * Connects to the first address that accepts. The addresses share the time limit.
-     *
-     * @throws IOException the failure of the last address
-     */
-    static Socket dial(InetAddress[] addresses, int port, int timeoutMillis) throws IOException {
-        int millisEach = timeoutMillis == 0 ? 0 : Math.max(1, timeoutMillis / addresses.length);
-        for (int i = 0; ; i++) {
-            Socket socket = new Socket();
-            try {
-                socket.setTcpNoDelay(true);
-                socket.setKeepAlive(true);
-                for (SocketOption<Integer> timer : TcpKeepAlive.timers(socket.supportedOptions())) {
-                    socket.setOption(timer, TcpKeepAlive.SECONDS);
-                }
-                socket.connect(new InetSocketAddress(addresses[i], port), millisEach);
-                return socket;
-            } catch (IOException e) {
-                socket.close();
-                if (i == addresses.length - 1) {
-                    throw e;
-                }
-            }
         }
     }
 

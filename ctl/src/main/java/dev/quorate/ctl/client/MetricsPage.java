@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
 
 /** The page {@code /metrics} of a server. */
@@ -27,20 +26,20 @@ public final class MetricsPage {
      */
     public static double read(String endpoint, ClientSettings.Certificates tls, String name) throws IOException {
         String url = (endpoint.startsWith("http") ? "" : tls.isConfigured() ? "https://" : "http://") + endpoint;
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(url + "/metrics").toURL().openConnection();
-        connection.setConnectTimeout(SILENT_MILLIS_MAX);
-        connection.setReadTimeout(SILENT_MILLIS_MAX);
-        if (connection instanceof HttpsURLConnection secured) {
-            secured.setSSLSocketFactory(ClientTls.load(tls).socketFactory());
+        SSLContext context = url.startsWith("https") ? tls.context() : null;
+        try (HttpCaller http = new HttpCaller(context == null ? null : () -> context, null)) {
+            return http.send(
+                    HttpCaller.Request.get(URI.create(url + "/metrics"), SILENT_MILLIS_MAX),
+                    (status, headers, body) -> {
+                        for (String line : new String(body.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
+                            if (line.startsWith(name + " ")) {
+                                return Double.parseDouble(
+                                        line.substring(name.length()).strip());
+                            }
+                        }
+                        throw new IOException(
+                                status == 200 ? "could not find: " + name : url + "/metrics: status " + status);
+                    });
         }
-        try (InputStream in = connection.getInputStream()) {
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
-                if (line.startsWith(name + " ")) {
-                    return Double.parseDouble(line.substring(name.length()).strip());
-                }
-            }
-        }
-        throw new IOException("could not find: " + name);
     }
 }

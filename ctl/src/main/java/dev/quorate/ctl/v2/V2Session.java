@@ -141,7 +141,6 @@ final class V2Session {
      * Sends a write to the first endpoint that accepts a connection. It is never repeated: it may have taken effect.
      */
     V2Event write(Request request) {
-        System.setProperty("sun.net.http.retryPost", "false"); // else a lost response adds a second key in order
         return ResponseReader.read(send(request, false, arguments.nanos("timeout"), commandDeadline()));
     }
 

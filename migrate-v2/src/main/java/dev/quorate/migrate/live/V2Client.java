@@ -4,10 +4,8 @@ package dev.quorate.migrate.live;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Base64;
@@ -15,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.TreeMap;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class V2Client {
-    private static final int CONNECT_MILLIS = 5_000;
     private static final String HEX = "0123456789ABCDEF";
 
     private final List<URI> endpoints;
     private final @Nullable String credentials;
-    private final @Nullable SSLContext tls;
+    private final HttpCaller http;
     private volatile int current;
 
     /**
@@ -42,7 +37,7 @@ public final class V2Client {
      *
      * @param endpoints URLs with the scheme {@code http} or {@code https}
      * @param credentials {@code user:password} for basic authentication; if null, the user info of each URL
-     * @param tls context for {@code https}; if null, that of the JVM
+     * @param tls context for {@code https}; if null, one with the trust store of the JVM
      * @throws IllegalArgumentException if an endpoint is not such a URL
      */
     public V2Client(List<URI> endpoints, @Nullable String credentials, @Nullable SSLContext tls) {
@@ -56,7 +51,7 @@ public final class V2Client {
         }
         this.endpoints = List.copyOf(endpoints);
         this.credentials = credentials;
-        this.tls = tls;
+        this.http = new HttpCaller(tls == null ? null : () -> tls, null);
     }
 
     /** Request for a key. Not thread-safe. */
@@ -134,11 +129,6 @@ public final class V2Client {
         }
     }
 
-    /** Reads a response while it arrives. Called again if the request goes to another endpoint. */
-    interface Reader<T> {
-        T read(int status, Map<String, String> headers, InputStream body) throws IOException;
-    }
-
     /**
      * Sends a request and reads the whole response.
      *
@@ -149,19 +139,19 @@ public final class V2Client {
                 request, (status, headers, body) -> new Response(status, headers, Bytes.copyOf(body.readAllBytes())));
     }
 
-    <T> T send(Request request, Reader<T> reader) throws IOException {
+    /** @param reader called again if the request goes to another endpoint */
+    <T> T send(Request request, HttpCaller.Reader<T> reader) throws IOException {
         IOException failure = new IOException("there is no endpoint");
         int first = current;
         for (int i = 0; i < endpoints.size(); i++) {
             int number = (first + i) % endpoints.size();
             URI endpoint = endpoints.get(number);
             boolean reads = request.method.equals("GET");
-            boolean connected = false;
             try {
-                HttpURLConnection connection = connect(endpoint, request);
-                connected = true;
-                return exchange(connection, request, reader);
-            } catch (IOException e) {
+                return http.send(toHttp(endpoint, request), reader);
+            } catch (IOException thrown) {
+                boolean connected = !(thrown instanceof HttpCaller.NotConnectedException);
+                IOException e = !connected && thrown.getCause() instanceof IOException cause ? cause : thrown;
                 String message = (reads ? "cannot read from " : "cannot write to ") + host(endpoint) + ": "
                         + (e.getClass() == IOException.class ? e.getMessage() : e);
                 failure = connected ? new IOException(message, e) : new NotConnectedException(message, e);
@@ -180,47 +170,21 @@ public final class V2Client {
         return authority.substring(authority.lastIndexOf('@') + 1);
     }
 
-    private HttpURLConnection connect(URI endpoint, Request request) throws IOException {
+    private HttpCaller.Request toHttp(URI endpoint, Request request) {
         URI address = URI.create(endpoint.getScheme() + "://" + host(endpoint) + request.target());
-        HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
-        if (tls != null && connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(tls.getSocketFactory());
-        }
-        connection.setRequestMethod(request.method);
-        connection.setConnectTimeout(
-                request.limitMillis == 0 ? CONNECT_MILLIS : Math.min(CONNECT_MILLIS, request.limitMillis));
-        connection.setReadTimeout(request.limitMillis);
+        Map<String, String> headers = new LinkedHashMap<>();
         String authority = endpoint.getAuthority(); // also has the user info if the host has an underscore
         int at = authority.lastIndexOf('@');
         String user = credentials != null || at < 0 ? credentials : authority.substring(0, at);
         if (user != null) {
-            connection.setRequestProperty(
-                    "Authorization", "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)));
+            headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)));
         }
+        Bytes body = Bytes.EMPTY;
         if (request.method.equals("PUT") || request.method.equals("POST")) {
-            connection.setDoOutput(true);
-            connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+            headers.put("Content-Type", "application/x-www-form-urlencoded");
+            body = Bytes.utf8(encode(request.form));
         }
-        connection.connect();
-        return connection;
-    }
-
-    private static <T> T exchange(HttpURLConnection connection, Request request, Reader<T> reader) throws IOException {
-        if (connection.getDoOutput()) {
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(encode(request.form).getBytes(UTF_8));
-            }
-        }
-        int status = connection.getResponseCode();
-        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        connection.getHeaderFields().forEach((name, values) -> {
-            if (name != null) { // the status line has no name
-                headers.put(name, values.get(0));
-            }
-        });
-        try (InputStream body = status >= 400 ? connection.getErrorStream() : connection.getInputStream()) {
-            return reader.read(status, headers, body == null ? InputStream.nullInputStream() : body);
-        }
+        return new HttpCaller.Request(request.method, address, headers, body, request.limitMillis);
     }
 
     private static String encode(Map<String, Bytes> parameters) {

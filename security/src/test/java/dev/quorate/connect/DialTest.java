@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.client;
+package dev.quorate.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,13 +22,13 @@ class DialTest {
     void triesAllAddressesAndEnablesKeepAlive() throws IOException {
         InetAddress refusing = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket socket = Endpoint.dial(
+                Socket socket = Sockets.dial(
                         new InetAddress[] {refusing, server.getInetAddress()}, server.getLocalPort(), 30_000)) {
             assertThat(socket.getInetAddress()).isEqualTo(server.getInetAddress());
             assertThat(socket.getKeepAlive()).isTrue();
             assertThat(socket.getOption(ExtendedSocketOptions.TCP_KEEPIDLE)).isEqualTo(30);
             assertThat(socket.getOption(ExtendedSocketOptions.TCP_KEEPINTERVAL)).isEqualTo(30);
-            assertThatThrownBy(() -> Endpoint.dial(new InetAddress[] {refusing}, server.getLocalPort(), 30_000))
+            assertThatThrownBy(() -> Sockets.dial(new InetAddress[] {refusing}, server.getLocalPort(), 30_000))
                     .isInstanceOf(ConnectException.class);
         }
     }
