@@ -37,6 +37,12 @@ record JwtKeys(@Nullable Key signing, Key verifying) {
         };
     }
 
+    /** Omits the keys, whose own texts may contain their numbers. */
+    @Override
+    public String toString() {
+        return "JwtKeys[" + verifying.getAlgorithm() + "]";
+    }
+
     private static JwtKeys shared(byte... secret) throws IOException {
         if (secret.length == 0) {
             throw new IOException("auth: missing key data");

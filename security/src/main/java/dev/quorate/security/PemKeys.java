@@ -33,7 +33,13 @@ final class PemKeys {
     private PemKeys() {}
 
     /** A private key and the public key that belongs to it. */
-    record Pair(PrivateKey privateKey, PublicKey publicKey) {}
+    record Pair(PrivateKey privateKey, PublicKey publicKey) {
+        /** Omits the keys, whose own texts may contain their numbers. */
+        @Override
+        public String toString() {
+            return "Pair[" + publicKey.getAlgorithm() + "]";
+        }
+    }
 
     /** Returns the content of a file; empty if the path is empty. */
     static byte[] read(String file) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -192,20 +192,6 @@ class HttpCallerTest {
 
     @Test
     void failsOnlyWithItsDeclaredExceptionOnMutations() {
-        Random random = new Random(1);
-        int refused = 0;
-        for (int round = 0; round < 20_000; round++) {
-            byte[] bytes = (round % 2 == 0 ? OK : CHUNKED).getBytes(ISO_8859_1);
-            for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-                bytes[random.nextInt(bytes.length)] =
-                        random.nextBoolean() ? (byte) random.nextInt() : bytes[random.nextInt(bytes.length)];
-            }
-            try {
-                assertThat(bodyOf(bytes).length).isLessThan(bytes.length);
-            } catch (IOException e) {
-                refused++;
-            }
-        }
-        assertThat(refused).isBetween(1, 19_999);
+        new Mutations(IOException.class, input -> bodyOf(input.getBytes(ISO_8859_1))).checkMutationsOf(OK, CHUNKED);
     }
 }

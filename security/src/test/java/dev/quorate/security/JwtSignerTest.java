@@ -208,4 +208,12 @@ class JwtSignerTest {
 
         mutations.slow().checkMutationsOf(valid.toArray(String[]::new));
     }
+
+    @Test
+    void omitsKeysFromTexts() throws Exception {
+        byte[] pem = Files.readAllBytes(TestKeys.create(folder, "RS256").privateKey());
+        assertThat(PemKeys.pair(pem)).hasToString("Pair[RSA]");
+        assertThat(JwtKeys.of("RS256", pem, new byte[0])).hasToString("JwtKeys[RSA]");
+        assertThat(JwtKeys.of("HS256", SECRET, new byte[0])).hasToString("JwtKeys[HMAC]");
+    }
 }
