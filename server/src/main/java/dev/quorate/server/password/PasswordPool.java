@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A password that was verified before is accepted at once, on the thread of the caller, until the user changes.
  *   <li>Clients take turns, by their address, then by user. Wrong passwords from one address delay a login from another
  *       one by at most one hash.
+ *   <li>A stored hash matches no password if its cost exceeds both {@value #COST_MAX} and that of new hashes.
  *   <li>Equal attempts from one address share one hash.
  *   <li>At most {@value #PENDING_MAX} hashes are pending. Beyond that, requests of the address with the most pending
  *       hashes fail with {@code REQUEST_TOO_MANY_REQUESTS}.
@@ -35,6 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class PasswordPool {
     static final int PENDING_MAX = 1024;
     private static final int REMEMBERED_MAX = 10_000;
+
+    /** A hash of this cost takes seconds, and each step doubles the time. Clients can store a hash of any cost. */
+    private static final int COST_MAX = 16;
+
+    private static final Pattern COST = Pattern.compile("\\$[^$]*\\$([0-9]{2})");
     private static final Logger LOG = LoggerFactory.getLogger(PasswordPool.class);
 
     private final PasswordHasher hasher;
@@ -95,6 +103,10 @@ public final class PasswordPool {
      *     pending, with {@code AUTH_FAILED} if the hasher fails, and with {@code STOPPED} after {@link #stop}
      */
     public CompletableFuture<Boolean> check(String address, Bytes user, Bytes password, Bytes hash) {
+        if (isTooCostly(user, hash)) {
+            counts.wrong().add(1);
+            return CompletableFuture.completedFuture(false);
+        }
         Bytes digest = remembered.digest(hash, password);
         if (remembered.contains(user, hash, digest)) {
             counts.remembered().add(1);
@@ -114,6 +126,19 @@ public final class PasswordPool {
                 checks.remove(attempt);
             }
         });
+    }
+
+    private boolean isTooCostly(Bytes user, Bytes hash) {
+        Matcher stored = COST.matcher(hash.toUtf8());
+        if (!stored.lookingAt() || Integer.parseInt(stored.group(1)) <= Math.max(COST_MAX, cost)) {
+            return false;
+        }
+        LOG.atWarn()
+                .addKeyValue("user-name", user.toUtf8())
+                .addKeyValue("cost", stored.group(1))
+                .log(
+                        "refused a login, because the stored hash is too costly; set the password again, or raise --bcrypt-cost");
+        return true;
     }
 
     private boolean isRight(Attempt attempt, Bytes password, Bytes hash) {

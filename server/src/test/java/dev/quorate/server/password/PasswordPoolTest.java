@@ -56,6 +56,21 @@ class PasswordPoolTest {
     }
 
     @Test
+    void computesNoHashWhoseCostExceedsTheLimitAndTheConfiguredCost() {
+        assertThat(check(NEAR, ALICE, "$2a$31$x", "$2a$31$x")).isCompletedWithValue(false);
+        assertThat(check(NEAR, ALICE, "$2y$17$x", "$2y$17$x")).isCompletedWithValue(false);
+        assertThat(tasks).isEmpty();
+
+        CompletableFuture<Boolean> atLimit = check(NEAR, ALICE, "$2a$16$x", "$2a$16$x");
+        Bytes costly = Bytes.utf8("$2a$17$x");
+        CompletableFuture<Boolean> configured =
+                new PasswordPool(new PlainHasher(), 17, tasks::add, metrics).check(NEAR, BOB, costly, costly);
+        runTasks(2);
+        assertThat(atLimit).isCompletedWithValue(true);
+        assertThat(configured).isCompletedWithValue(true);
+    }
+
+    @Test
     void remembersOnlyCorrectPasswords() {
         assertThat(check(NEAR, ALICE, "right", "right")).isNotDone();
         check(NEAR, ALICE, "wrong", "right");
