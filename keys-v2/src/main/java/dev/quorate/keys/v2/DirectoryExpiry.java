@@ -30,6 +30,9 @@ final class DirectoryExpiry {
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
     private static final int ATTEMPTS_MAX = 60;
 
+    /** Revisions that a start reads again, because all members may have stopped before they completed an expiry. */
+    private static final long REVISIONS_AT_START = 1000;
+
     private final Delegate store;
     private final WatchStream stream;
     /** Calls of {@link #receive} that are not served yet. The first caller serves all. */
@@ -43,8 +46,10 @@ final class DirectoryExpiry {
     /** Watches all directories until the member stops. */
     static void watch(Delegate store) {
         DirectoryExpiry expiry = new DirectoryExpiry(store);
-        expiry.subscribe(0);
-        expiry.drain();
+        var unused = store.kv().range(Place.revisionOnly()).whenComplete((now, failure) -> {
+            expiry.subscribe(failure != null ? 0 : Math.max(1, now.header().revision() - REVISIONS_AT_START));
+            expiry.drain();
+        });
     }
 
     private void subscribe(long fromRevision) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -266,6 +267,18 @@ class KeySpaceTest {
             assertThat(watch.next().join().action()).isEqualTo(Action.EXPIRE);
         }
         assertThat(tree(get("/svc"))).containsExactly("/svc/other");
+    }
+
+    @Test
+    void completesAnExpiryThatPrecedesTheStart() {
+        long expiry = expireDirectoryWithLongerLivedNodes();
+        keys.set("/svc/web/new", withTtl("", 500)).join();
+        try (NodeWatch watch = keys.watch("/svc/web/2", false, expiry + 1).join()) {
+            KeySpace.watchDirectories(store);
+            assertThat(watch.next().orTimeout(30, TimeUnit.SECONDS).join().action())
+                    .isEqualTo(Action.EXPIRE);
+        }
+        assertThat(tree(get("/svc"))).contains("/svc/web/new").doesNotContain("/svc/web/2", "/svc/web/sub/3");
     }
 
     @Test

@@ -239,6 +239,11 @@ final class GrpcListeners implements ApiTransport.Running {
         for (Map.Entry<Server, Port> port : ports.entrySet()) {
             listen(port.getKey(), port.getValue());
         }
+        if (http != null
+                && ports.values().stream()
+                        .anyMatch(port -> port.settings().httpSettings().v2())) {
+            http.startEarly(); // the v2 API completes the expiry of directories, also without a request
+        }
     }
 
     private void listen(Server server, Port port) throws IOException {

@@ -80,6 +80,11 @@ final class HttpRelay implements HttpSide {
                         client.eventLoop());
     }
 
+    @Override
+    public void startEarly() {
+        var unused = start(); // a failure is logged, and the first connection tries again
+    }
+
     /** Starts the endpoint unless it is running. After a failure, the next connection tries again. */
     private synchronized CompletableFuture<Void> start() {
         CompletableFuture<Void> known = started;

@@ -17,6 +17,9 @@ interface HttpSide {
     /** Returns whether HTTP/2 connections are served as well. Otherwise gRPC gets them all. */
     boolean supportsHttp2();
 
+    /** Starts in the background without waiting for a connection. */
+    default void startEarly() {}
+
     /** Stops serving. */
     default void stop() {}
 }

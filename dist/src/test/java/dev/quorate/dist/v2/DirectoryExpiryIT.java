@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.v2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.dist.Conditions;
+import dev.quorate.dist.ServerProcess;
+import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.crash.Rpc;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
+import dev.quorate.wire.etcdserverpb.RangeRequest;
+import dev.quorate.wire.etcdserverpb.RangeResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class DirectoryExpiryIT {
+    /** The test sends only gRPC after the restart, because HTTP is otherwise started by its first connection. */
+    @Test
+    void completesAnExpiryAfterARestartWithoutAnHttpRequest(@TempDir Path work)
+            throws IOException, InterruptedException {
+        try (V2Server server = V2Server.start(TestPrograms.quorate(), work)) {
+            assertThat(server.send("PUT /v2/keys/d?dir=true&ttl=500").join().status())
+                    .isEqualTo(201);
+            assertThat(server.send("PUT /v2/keys/d/file?ttl=500 value=x").join().status())
+                    .isEqualTo(201);
+        }
+        int port = FreePort.next();
+        ProcessBuilder command = new ProcessBuilder(
+                TestPrograms.quorate().toString(),
+                "--enable-v2",
+                "--name=m1",
+                "--data-dir=" + work.resolve("data"),
+                "--listen-client-urls=http://127.0.0.1:" + port,
+                "--advertise-client-urls=http://127.0.0.1:" + port,
+                "--listen-peer-urls=http://127.0.0.1:0");
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        try (ServerProcess server = ServerProcess.spawn(command, work, port)) {
+            server.awaitLine("serving client traffic");
+            assertThat(read(channel, "/d/file").getCount()).isEqualTo(1);
+            long lease = read(channel, "_v2/d/").getKvs(0).getLease();
+            Rpc.call(channel, LeaseRevokeRequest.newBuilder().setID(lease).build(), 60_000);
+            Conditions.await(
+                    "the deletion of the file", () -> read(channel, "/d/file").getCount() == 0);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static RangeResponse read(ManagedChannel channel, String key) {
+        return (RangeResponse) Rpc.call(
+                channel,
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build(),
+                60_000);
+    }
+}
