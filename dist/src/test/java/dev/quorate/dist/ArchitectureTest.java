@@ -253,7 +253,7 @@ class ArchitectureTest {
                                 "io.vertx..",
                                 "io.netty.."),
                         20),
-                new Line(List.of("dev.quorate.transport.http.tls"), List.of("io.vertx..", "io.netty.."), 3));
+                new Line(List.of("dev.quorate.transport.http.tls"), List.of(SLF4J, "io.vertx..", "io.netty.."), 3));
     }
 
     private static Stream<Line> programs() {

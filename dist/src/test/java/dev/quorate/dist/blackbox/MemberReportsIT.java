@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ class MemberReportsIT {
     private static final int PLAIN_PORT = FreePort.next();
     private static final int TLS_PORT = FreePort.next();
     private static final int PEER_PORT = FreePort.next();
+    private static final int METRICS_PORT = FreePort.next();
 
     @TempDir
     static Path work;
@@ -42,6 +44,7 @@ class MemberReportsIT {
                 "--listen-client-urls=" + urls,
                 "--advertise-client-urls=" + urls,
                 "--listen-peer-urls=https://127.0.0.1:" + PEER_PORT,
+                "--listen-metrics-urls=https://127.0.0.1:" + METRICS_PORT,
                 "--auto-tls",
                 "--peer-auto-tls",
                 "--enable-v2");
@@ -91,15 +94,22 @@ class MemberReportsIT {
     void warnsOfARejectedConnectionButNotOfAnAbandonedOne() throws IOException {
         sendAndClose(PEER_PORT, "\026\003\001");
         sendAndClose(TLS_PORT, "\026\003\001");
+        sendAndClose(METRICS_PORT, "\026\003\001");
         int client = sendAndClose(TLS_PORT, "GET / HTTP/1.1\r\n");
+        int peer = sendAndClose(PEER_PORT, "GET / HTTP/1.1\r\n");
+        int probe = sendAndClose(METRICS_PORT, "GET / HTTP/1.1\r\n");
 
         List<String> rejections = log().lines()
                 .filter(line -> line.contains("rejected connection"))
                 .toList();
-        assertThat(rejections)
-                .singleElement()
-                .asString()
-                .contains("\"remote-addr\":\"127.0.0.1:" + client + "\"", "\"error\":\"tls: first record");
+        assertThat(rejections).hasSize(3);
+        Map.of("client", client, "peer", peer, "metrics", probe)
+                .forEach((kind, port) -> assertThat(rejections)
+                        .anySatisfy(line -> assertThat(line)
+                                .contains(
+                                        "on " + kind + " endpoint",
+                                        "\"remote-addr\":\"127.0.0.1:" + port + "\"",
+                                        "\"error\":\"tls: first record")));
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
-import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.transport.http.route.Router;
@@ -29,7 +28,6 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Ports for metrics and health checks, with an event loop of their own, so that load of clients does not delay them.
@@ -95,17 +93,16 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                             tls.clientAuth(),
                             tls.protocols().versions(),
                             tls.protocols().cipherSuites())
-                    .enable(options);
+                    .enable(options, "metrics");
         }
         MetricsConnections connections = new MetricsConnections();
         await(
                 settings.vertx()
                         .createHttpServer(options)
                         .connectionHandler(connections::opened)
-                        .exceptionHandler(failure -> LOG.atLevel(
-                                        FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
+                        .exceptionHandler(failure -> LOG.atDebug()
                                 .addKeyValue("error", TlsOptions.reasonOf(failure))
-                                .log("rejected connection on metrics endpoint"))
+                                .log("metrics connection failed"))
                         .requestHandler(request -> {
                             connections.used(request);
                             HttpExchange.serve(settings, request);

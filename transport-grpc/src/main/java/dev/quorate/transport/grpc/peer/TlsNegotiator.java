@@ -9,6 +9,7 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
@@ -53,7 +54,7 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
                         if (!done.isSuccess()) {
                             LOG.atLevel(FailureText.isClosedConnection(done.cause()) ? Level.DEBUG : Level.WARN)
                                     .addKeyValue("remote-addr", AddressText.of(remote))
-                                    .addKeyValue("error", FailureText.of(done.cause()))
+                                    .addKeyValue("error", reasonOf(done.cause()))
                                     .log("rejected connection on peer endpoint");
                         }
                     });
@@ -69,5 +70,11 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     @Override
     public void close() {
         plaintext.close();
+    }
+
+    private static String reasonOf(Throwable failure) {
+        return failure instanceof NotSslRecordException // its message contains the received bytes
+                ? "tls: first record does not look like a TLS handshake"
+                : FailureText.of(failure);
     }
 }

@@ -3,7 +3,6 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.TcpKeepAlive;
-import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Client and server of etcd's peer protocol.
@@ -104,16 +102,15 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
         options.setTcpKeepAliveIdleSeconds(TcpKeepAlive.SECONDS).setTcpKeepAliveIntervalSeconds(TcpKeepAlive.SECONDS);
         PeerTls tls = settings.tls();
         if (url.tls() && tls != null) {
-            new TlsOptions(tls.server(), tls.clientAuth(), tls.versions(), tls.cipherSuites()).enable(options);
+            new TlsOptions(tls.server(), tls.clientAuth(), tls.versions(), tls.cipherSuites()).enable(options, "peer");
         }
         SocketAddress address = PeerNetwork.listenAddress(url);
         Future<HttpServer> bound = Future.future(promise -> network.execute(() -> network.vertx()
                 .createHttpServer(options)
                 .connectionHandler(PeerNetwork::ignoreFailure)
-                .exceptionHandler(
-                        failure -> LOG.atLevel(FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
-                                .addKeyValue("error", TlsOptions.reasonOf(failure))
-                                .log("rejected connection on peer endpoint"))
+                .exceptionHandler(failure -> LOG.atDebug()
+                        .addKeyValue("error", TlsOptions.reasonOf(failure))
+                        .log("peer connection failed"))
                 .requestHandler(server::serve)
                 .listen(address)
                 .onComplete(promise)));

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.tls;
 
+import dev.quorate.api.text.AddressText;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -19,6 +24,7 @@ import javax.net.ssl.SSLSessionContext;
 final class ConnectionSslContext extends SslContext {
     private final Supplier<JdkSslContext> contexts;
     private final JdkSslContext first;
+    private final BiConsumer<String, Throwable> rejected;
 
     ConnectionSslContext(
             Supplier<SSLContext> contexts,
@@ -36,6 +42,40 @@ final class ConnectionSslContext extends SslContext {
                 versions.toArray(String[]::new),
                 false);
         first = this.contexts.get();
+        rejected = (remote, failure) -> {};
+    }
+
+    private ConnectionSslContext(ConnectionSslContext original, BiConsumer<String, Throwable> rejected) {
+        this.contexts = original.contexts;
+        this.first = original.first;
+        this.rejected = rejected;
+    }
+
+    /** Returns a copy that reports each failed handshake, with the remote address. */
+    ConnectionSslContext reportingTo(BiConsumer<String, Throwable> listener) {
+        return new ConnectionSslContext(this, listener);
+    }
+
+    @Override
+    protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls, Executor executor) {
+        return reporting(super.newHandler(allocator, startTls, executor), "");
+    }
+
+    @Override
+    protected SslHandler newHandler(
+            ByteBufAllocator allocator, String host, int port, boolean startTls, Executor executor) {
+        return reporting(
+                super.newHandler(allocator, host, port, startTls, executor),
+                AddressText.of(InetSocketAddress.createUnresolved(host, Math.max(0, port))));
+    }
+
+    private SslHandler reporting(SslHandler handler, String remote) {
+        handler.handshakeFuture().addListener(handshake -> {
+            if (!handshake.isSuccess()) {
+                rejected.accept(remote, handshake.cause());
+            }
+        });
+        return handler;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.transport.http.tls;
 
 import dev.quorate.api.text.FailureText;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
@@ -12,6 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * TLS options of Vert.x that request a new {@link SSLContext} for each connection, so that the owner of the contexts
@@ -20,10 +24,12 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class TlsOptions extends JdkSSLEngineOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsOptions.class);
+
     /** Start of the message by which the JDK reports an alert of TLS. */
     private static final String RECEIVED_ALERT = "Received fatal alert: ";
 
-    private final SslContext serverContext;
+    private final ConnectionSslContext serverContext;
     private final SslContext clientContext;
 
     /**
@@ -42,7 +48,7 @@ public final class TlsOptions extends JdkSSLEngineOptions {
                 new ConnectionSslContext(contexts, true, ClientAuth.NONE, versions, cipherSuites));
     }
 
-    private TlsOptions(SslContext serverContext, SslContext clientContext) {
+    private TlsOptions(ConnectionSslContext serverContext, SslContext clientContext) {
         this.serverContext = serverContext;
         this.clientContext = clientContext;
         setUseWorkerThread(true); // a certificate check may read files and resolve host names
@@ -56,6 +62,9 @@ public final class TlsOptions extends JdkSSLEngineOptions {
      * @return the reason
      */
     public static String reasonOf(Throwable failure) {
+        if (failure instanceof NotSslRecordException) { // its message may contain the bytes of the request
+            return "tls: first record does not look like a TLS handshake";
+        }
         String text = FailureText.of(failure);
         int alert = text.indexOf(RECEIVED_ALERT);
         if (alert < 0) {
@@ -68,15 +77,21 @@ public final class TlsOptions extends JdkSSLEngineOptions {
     }
 
     /**
-     * Enables TLS for a server of HTTP/1.x.
+     * Enables TLS for a server of HTTP/1.x, and logs failed handshakes. Vert.x reports them without an address.
      *
      * @param options options of the server, which are changed
+     * @param endpoint name of the port in the log, such as {@code peer}
      */
-    public void enable(HttpServerOptions options) {
+    public void enable(HttpServerOptions options, String endpoint) {
+        ConnectionSslContext logging = serverContext.reportingTo(
+                (remote, failure) -> LOG.atLevel(FailureText.isClosedConnection(failure) ? Level.DEBUG : Level.WARN)
+                        .addKeyValue("remote-addr", remote)
+                        .addKeyValue("error", reasonOf(failure))
+                        .log("rejected connection on " + endpoint + " endpoint"));
         options.setSsl(true)
                 .setUseAlpn(false)
                 .setKeyCertOptions(KeyCertOptions.wrap(EmptyKeyManager.INSTANCE))
-                .setSslEngineOptions(this);
+                .setSslEngineOptions(new TlsOptions(logging, clientContext));
     }
 
     @Override
