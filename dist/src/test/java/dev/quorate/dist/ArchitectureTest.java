@@ -43,6 +43,7 @@ class ArchitectureTest {
     private static final String BYTES = "dev.quorate.api.bytes";
     private static final String FILES = "dev.quorate.files";
     private static final String CONNECT = "dev.quorate.connect";
+    private static final String SOCKET = "dev.quorate.transport.grpc.socket";
     private static final String PLATFORM = "dev.quorate.api.platform";
     private static final String URLS = "dev.quorate.api.url";
     private static final String SPI = "dev.quorate.raft.spi";
@@ -181,6 +182,7 @@ class ArchitectureTest {
 
     private static Stream<Line> peersAndGrpc() {
         return Stream.of(
+                new Line(List.of(SOCKET), List.of(PLATFORM, "io.netty.."), 1),
                 new Line(List.of("dev.quorate.transport.peer"), List.of(BYTES, SPI, SLF4J), 12),
                 new Line(
                         List.of("dev.quorate.transport.grpc"),
@@ -188,6 +190,7 @@ class ArchitectureTest {
                                 API,
                                 SPI,
                                 SLF4J,
+                                SOCKET,
                                 "dev.quorate.transport.grpc.peer",
                                 "dev.quorate.wire..",
                                 "io.grpc..",
@@ -197,7 +200,15 @@ class ArchitectureTest {
                         25),
                 new Line(
                         List.of("dev.quorate.transport.grpc.peer"),
-                        List.of(BYTES, PLATFORM, SPI, SLF4J, "dev.quorate.transport.peer", "io.grpc..", "io.netty.."),
+                        List.of(
+                                BYTES,
+                                PLATFORM,
+                                SOCKET,
+                                SPI,
+                                SLF4J,
+                                "dev.quorate.transport.peer",
+                                "io.grpc..",
+                                "io.netty.."),
                         25));
     }
 
@@ -268,11 +279,17 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.io",
                                 "com.fasterxml.jackson.."),
                         6),
-                new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, "io.netty.."), 5),
+                new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, SOCKET, "io.netty.."), 5),
                 new Line(List.of("dev.quorate.proxy.service"), List.of(API, SLF4J, "com.fasterxml.jackson.core.."), 20),
                 new Line(
                         List.of("dev.quorate.proxy.cluster"),
-                        List.of(API, "dev.quorate.proxy.service", "dev.quorate.proxy.tcp", "io.grpc..", "io.netty.."),
+                        List.of(
+                                API,
+                                SOCKET,
+                                "dev.quorate.proxy.service",
+                                "dev.quorate.proxy.tcp",
+                                "io.grpc..",
+                                "io.netty.."),
                         12),
                 new Line(
                         List.of("dev.quorate.proxy"),

@@ -4,7 +4,7 @@ package dev.quorate.proxy.cluster;
 import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsProtocols;
-import dev.quorate.proxy.tcp.KeepAliveOptions;
+import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

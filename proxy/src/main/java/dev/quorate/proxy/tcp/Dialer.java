@@ -2,6 +2,7 @@
 package dev.quorate.proxy.tcp;
 
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

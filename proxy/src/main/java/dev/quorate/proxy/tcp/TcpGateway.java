@@ -4,6 +4,7 @@ package dev.quorate.proxy.tcp;
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

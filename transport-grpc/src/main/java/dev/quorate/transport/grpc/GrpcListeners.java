@@ -14,7 +14,7 @@ import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.transport.grpc.peer.KeepAliveOptions;
+import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;

@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.peer;
 import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
+import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc.peer;
+package dev.quorate.transport.grpc.socket;
 
 import dev.quorate.api.platform.TcpKeepAlive;
 import io.netty.channel.ChannelOption;
@@ -24,7 +24,8 @@ public final class KeepAliveOptions {
                 : nioTimers();
     }
 
-    private static List<ChannelOption<Integer>> nioTimers() {
+    /** Returns the options for a channel of NIO. */
+    public static List<ChannelOption<Integer>> nioTimers() {
         try (Socket unconnected = new Socket()) {
             return TcpKeepAlive.timers(unconnected.supportedOptions()).stream()
                     .map(NioChannelOption::of)
