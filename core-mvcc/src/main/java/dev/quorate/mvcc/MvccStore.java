@@ -4,6 +4,7 @@ package dev.quorate.mvcc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.KeyRange;
@@ -20,6 +21,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RevisionKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class MvccStore {
     private final StoreHasher hashes;
     private final MvccWriter writer;
     private volatile PublishedView published;
+    private volatile Consumer<Throwable> deferredReadFailures = failure -> {};
     private volatile int recordBytesMax; // written by the apply thread
 
     /**
@@ -74,7 +77,7 @@ public final class MvccStore {
         long compact = Math.max(compactions.finishedRevision(), compactions.scheduledRevision());
         long revision = Math.max(last, compact);
         return new Loaded(
-                index, compactions, new PublishedView(engine, index.publish(), revision, compact, generation, true));
+                index, compactions, new PublishedView(this, index.publish(), revision, compact, generation, true));
     }
 
     /**
@@ -93,7 +96,7 @@ public final class MvccStore {
             PublishedView old = published;
             // Releases the old index first: two indexes would need twice the memory.
             published = new PublishedView(
-                    engine, new KeyIndex().publish(), old.revision(), old.compactRevision(), old.generation(), false);
+                    this, new KeyIndex().publish(), old.revision(), old.compactRevision(), old.generation(), false);
             Loaded loaded = load(leases, old.generation() + 1);
             published = loaded.view();
             done.complete(null);
@@ -187,7 +190,7 @@ public final class MvccStore {
 
     /** Reads the first keys of a range. The page ends once it has reached a size. */
     public RangeResponse page(RangeRequest request, int bytesMax) {
-        return readPublished(view -> view.reader().range(request, bytesMax));
+        return readPublished(view -> view.reader().range(request, bytesMax, ResponseMemory.UNLIMITED));
     }
 
     private <T> T readPublished(Function<? super PublishedView, T> query) {
@@ -262,7 +265,21 @@ public final class MvccStore {
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
     public RangeStream rangeStream(RangeRequest request, long targetBytes) {
-        return new PagedRangeStream(this, request, targetBytes);
+        return rangeStream(request, targetBytes, Long.MAX_VALUE);
+    }
+
+    /** Reads a range in pages that end once they have reached a size. */
+    public RangeStream rangeStream(RangeRequest request, long targetBytes, long pageBytesMax) {
+        return new PagedRangeStream(this, request, targetBytes, pageBytesMax);
+    }
+
+    /** Sets the receiver of unexpected failures, such as storage errors, while deferred records are read. */
+    public void whenDeferredReadFails(Consumer<Throwable> receiver) {
+        deferredReadFailures = receiver;
+    }
+
+    void deferredReadFailed(Throwable failure) {
+        deferredReadFailures.accept(failure);
     }
 
     /**

@@ -4,6 +4,7 @@ package dev.quorate.mvcc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class MvccWriter {
+    /** Bound of the encoded fields of a pair beside key and value. */
+    private static final int KEY_VALUE_BYTES = 128;
+
     private final MvccStore store;
     private VersionIndex index;
     private final LeaseAttachments leases;
@@ -120,12 +124,17 @@ public final class MvccWriter {
      * @throws dev.quorate.api.error.EtcdException {@code LEASE_NOT_FOUND} or {@code KEY_NOT_FOUND}
      */
     public PutResponse put(PutRequest request) {
+        return put(request, ResponseMemory.UNLIMITED);
+    }
+
+    /** Puts a key, and counts the response in an account. The account has no effect on the change. */
+    public PutResponse put(PutRequest request, ResponseMemory memory) {
         checkPut(request);
         Bytes key = request.key();
         long main = revision + 1;
         boolean exists = index.current().find(key, main, found);
         KeyValue previous = null;
-        if (request.ignoreValue() || request.ignoreLease() || request.prevKv()) {
+        if (request.ignoreValue() || request.ignoreLease() || (request.prevKv() && !memory.isDropped())) {
             if (exists) {
                 previous = KeyValue.decode(records.record(found.main(), found.sub()));
             } else if (request.ignoreValue() || request.ignoreLease()) {
@@ -152,7 +161,16 @@ public final class MvccWriter {
         index.put(key, main, sub, create, version);
         moveLease(key, exists ? leases.leaseOf(key) : 0, lease);
         addChange(new Change(EventType.PUT, create == main, main, sub, key, record));
-        return new PutResponse(ResponseHeader.ofRevision(main), request.prevKv() ? previous : null);
+        return new PutResponse(ResponseHeader.ofRevision(main), request.prevKv() ? kept(previous, memory) : null);
+    }
+
+    private static @Nullable KeyValue kept(@Nullable KeyValue previous, ResponseMemory memory) {
+        if (previous != null
+                && !memory.tryUse(
+                        (long) previous.key().length() + previous.value().length() + KEY_VALUE_BYTES)) {
+            memory.drop();
+        }
+        return memory.isDropped() ? null : previous;
     }
 
     /**
@@ -186,18 +204,23 @@ public final class MvccWriter {
      * @return the response
      */
     public DeleteRangeResponse deleteRange(DeleteRangeRequest request) {
-        KeyValues.Builder previous = new KeyValues.Builder();
+        return deleteRange(request, ResponseMemory.UNLIMITED);
+    }
+
+    /** Deletes a range of keys, and counts the response in an account. The account has no effect on the change. */
+    public DeleteRangeResponse deleteRange(DeleteRangeRequest request, ResponseMemory memory) {
+        KeyValues previous = request.prevKv()
+                ? view.range(RangeRequest.builder(request.range()).build(), memory)
+                        .kvs()
+                : KeyValues.EMPTY;
         List<Bytes> keys = new ArrayList<>();
         index.current().scan(request.range(), revision + 1, (key, offset, length, version) -> {
-            if (request.prevKv()) {
-                previous.add(records.record(version.main(), version.sub()));
-            }
             keys.add(Bytes.copyOf(key, offset, length));
             return true;
         });
         deleteAll(keys);
         long headerRevision = grouped ? view.revision() : revision;
-        return new DeleteRangeResponse(ResponseHeader.ofRevision(headerRevision), keys.size(), previous.build());
+        return new DeleteRangeResponse(ResponseHeader.ofRevision(headerRevision), keys.size(), previous);
     }
 
     /**
@@ -337,7 +360,7 @@ public final class MvccWriter {
 
     /** Makes all changes visible to readers. Call it after the batch was written to the engine. */
     public void publish() {
-        store.publish(new PublishedView(store.engine(), index.publish(), revision, compactRevision, generation, true));
+        store.publish(new PublishedView(store, index.publish(), revision, compactRevision, generation, true));
         records.clear();
         batch = null;
     }
@@ -373,8 +396,16 @@ public final class MvccWriter {
         }
 
         @Override
-        public RangeResponse range(RangeRequest request) {
-            return reader().range(request);
+        public RangeResponse range(RangeRequest request, ResponseMemory memory) {
+            try {
+                return reader().range(request, memory);
+            } catch (EtcdException e) {
+                if (!e.is(EtcdError.REQUEST_TOO_MANY_REQUESTS)) {
+                    throw e;
+                }
+                memory.drop(); // the memory of one member must not decide whether an entry is applied
+                return reader().range(request, memory);
+            }
         }
 
         @Override
@@ -388,7 +419,8 @@ public final class MvccWriter {
         }
 
         private RangeReader reader() {
-            return new RangeReader(index.current(), records, revision(), compactRevision);
+            return new RangeReader(
+                    store, index.current(), records, revision(), compactRevision, !openChanges.isEmpty());
         }
     }
 }

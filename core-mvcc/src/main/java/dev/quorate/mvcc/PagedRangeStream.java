@@ -13,7 +13,7 @@ import dev.quorate.api.model.SortTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range that is read in pages. All pages show the revision that was published when the first one was read.
+ * A range that is read in pages. All pages show the revision that was published when the stream was opened.
  *
  * <p>The first page has at most ten keys. The limit then doubles while pages are small, and is halved when they are
  * large. If the request has a sort target but no sort order, each page is sorted on its own, in ascending order. (etcd
@@ -28,23 +28,26 @@ final class PagedRangeStream implements RangeStream {
     private final MvccStore store;
     private final RangeRequest request;
     private final long targetBytes;
+    private final int pageBytesMax;
     private final long keysMax;
     private final long headerRevision;
     private final long revision;
+    private final long keysInRange;
     private long pageKeysMax = FIRST_KEYS_MAX;
     private long keys;
     private Bytes from;
-    private @Nullable RangeResponse first;
     private boolean done;
 
-    PagedRangeStream(MvccStore store, RangeRequest request, long targetBytes) {
+    PagedRangeStream(MvccStore store, RangeRequest request, long targetBytes, long pageBytesMax) {
         this.store = store;
         this.request = request;
         this.targetBytes = targetBytes;
         this.keysMax = request.limit() <= 0 ? Long.MAX_VALUE : request.limit();
         this.from = request.range().key();
-        first = request.countOnly() ? store.range(request) : read(request.revision());
-        headerRevision = first.header().revision();
+        this.pageBytesMax = (int) Math.min(PAGE_BYTES_MAX, pageBytesMax);
+        RangeResponse counted = store.range(request.toBuilder().countOnly(true).build()); // checks the revision
+        headerRevision = counted.header().revision();
+        keysInRange = counted.count();
         revision = request.revision() <= 0 ? headerRevision : request.revision();
     }
 
@@ -53,36 +56,25 @@ final class PagedRangeStream implements RangeStream {
         if (done) {
             return null;
         }
-        RangeResponse page = first != null ? first : read(revision);
-        first = null;
         if (request.countOnly()) {
             done = true;
-            return page;
+            return new RangeResponse(ResponseHeader.ofRevision(headerRevision), KeyValues.EMPTY, false, keysInRange);
         }
+        RangeResponse page = read(revision);
         KeyValues kvs = page.kvs();
         keys += kvs.size();
         if (!page.more() || keys == keysMax) {
             done = true;
-            long count = page.more() ? keys + countRemaining() : keys;
-            return new RangeResponse(ResponseHeader.ofRevision(headerRevision), kvs, page.more(), count);
+            return new RangeResponse(ResponseHeader.ofRevision(headerRevision), kvs, page.more(), keysInRange);
         }
         adjustPageSize(kvs.packed().length());
         return new RangeResponse(ResponseHeader.ofRevision(0), kvs, false, 0);
     }
 
-    private long countRemaining() {
-        KeyRange range = new KeyRange(from, request.range().end());
-        return store.range(RangeRequest.builder(range)
-                        .revision(revision)
-                        .countOnly(true)
-                        .build())
-                .count();
-    }
-
     private RangeResponse read(long at) {
         KeyRange remaining = new KeyRange(from, request.range().end());
         RangeResponse page =
-                store.page(page(remaining, Math.min(pageKeysMax, keysMax - keys), at, SortTarget.KEY), PAGE_BYTES_MAX);
+                store.page(page(remaining, Math.min(pageKeysMax, keysMax - keys), at, SortTarget.KEY), pageBytesMax);
         KeyValues kvs = page.kvs();
         if (kvs.isEmpty() || remaining.isSingle()) {
             return page;
@@ -92,9 +84,8 @@ final class PagedRangeStream implements RangeStream {
         if (request.sortTarget() == SortTarget.KEY) {
             return page;
         }
-        long pageRevision = at > 0 ? at : page.header().revision();
-        KeyValues sorted = store.range(page(pageRange, 0, pageRevision, request.sortTarget()))
-                .kvs();
+        KeyValues sorted =
+                store.range(page(pageRange, 0, at, request.sortTarget())).kvs();
         return new RangeResponse(page.header(), sorted, page.more(), page.count());
     }
 

@@ -2,6 +2,7 @@
 package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
  * The view for readers until the next publication. Immutable. A compaction can remove records that it refers to; then
  * reads throw {@link MissingRecordException}.
  *
- * @param storage storage engine with the records
+ * @param store the store
  * @param index the index at the time of the publication
  * @param revision the last revision
  * @param compactRevision the compact revision, or -1
@@ -23,20 +24,19 @@ import java.util.function.Predicate;
  * @param readable false while the index is rebuilt after the installation of a snapshot; then it is empty
  */
 record PublishedView(
-        StorageReader storage,
-        VersionIndex.View index,
-        long revision,
-        long compactRevision,
-        int generation,
-        boolean readable)
+        MvccStore store, VersionIndex.View index, long revision, long compactRevision, int generation, boolean readable)
         implements ReadView {
+    StorageReader storage() {
+        return store.engine();
+    }
+
     RangeReader reader() {
-        return new RangeReader(index, new StorageRecordReader(storage), revision, compactRevision);
+        return new RangeReader(store, index, new StorageRecordReader(storage()), revision, compactRevision, false);
     }
 
     @Override
-    public RangeResponse range(RangeRequest request) {
-        return reader().range(request);
+    public RangeResponse range(RangeRequest request, ResponseMemory memory) {
+        return reader().range(request, memory);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -11,10 +12,9 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.mvcc.SortedHits.Hit;
 import dev.quorate.mvcc.index.VersionIndex;
 import dev.quorate.mvcc.index.VersionIndex.Version;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,41 +23,43 @@ import org.jspecify.annotations.Nullable;
  * Executes range requests on one state of the index and its records.
  *
  * <p>The index contains everything except values and leases. So requests are filtered and sorted in the index, and only
- * the records of the response are read from storage. Keys with equal sort values stay in key order. (etcd does not
- * define their order, but returns the same one for up to twelve keys.) Source: etcd v3.7.1,
- * {@code server/etcdserver/txn/range.go}.
+ * the records of the response are read from storage. Records for which the caller has no memory are only measured
+ * ({@link RecordPieces}). Keys with equal sort values stay in key order. (etcd does not define their order, but returns
+ * the same one for up to twelve keys.) Source: etcd v3.7.1, {@code server/etcdserver/txn/range.go}.
  */
 final class RangeReader {
     /** Size from which on the whole response is estimated. Repeated doubling would allocate it up to four times. */
     private static final int SAMPLE_BYTES = 128 << 10;
 
+    private final MvccStore store;
     private final VersionIndex.View index;
     private final RecordReader records;
     private final long revision;
     private final long compactRevision;
+    private final boolean midRevision;
 
-    RangeReader(VersionIndex.View index, RecordReader records, long revision, long compactRevision) {
+    /** @param midRevision whether further changes may follow in the last revision */
+    RangeReader(
+            MvccStore store,
+            VersionIndex.View index,
+            RecordReader records,
+            long revision,
+            long compactRevision,
+            boolean midRevision) {
+        this.store = store;
         this.index = index;
         this.records = records;
         this.revision = revision;
         this.compactRevision = compactRevision;
+        this.midRevision = midRevision;
     }
 
-    /** A key that may be in the response. The record is set if it was needed to sort. */
-    private record Hit(
-            Bytes key,
-            long main,
-            long sub,
-            long create,
-            long version,
-            @Nullable KeyValue record) {}
-
-    RangeResponse range(RangeRequest request) {
-        return range(request, Integer.MAX_VALUE);
+    RangeResponse range(RangeRequest request, ResponseMemory memory) {
+        return range(request, Long.MAX_VALUE, memory);
     }
 
-    /** A response in key order and without filters ends, as at its limit, once it has reached a size. */
-    RangeResponse range(RangeRequest request, int bytesMax) {
+    /** A response in key order ends, as at its limit, once it has reached a size. */
+    RangeResponse range(RangeRequest request, long bytesMax, ResponseMemory memory) {
         if (request.revision() > revision) {
             throw EtcdError.FUTURE_REV.exception();
         }
@@ -65,13 +67,12 @@ final class RangeReader {
         if (at < compactRevision) {
             throw EtcdError.COMPACTED.exception();
         }
-        if (request.countOnly()) {
+        if (request.countOnly() || memory.isDropped()) {
             return response(KeyValues.EMPTY, false, index.count(request.range(), at));
         }
-        if (!isInKeyOrder(request) || hasFilters(request)) {
-            return filteredRange(request, at);
-        }
-        return rangeInKeyOrder(request, at, bytesMax);
+        return isInKeyOrder(request)
+                ? new KeyOrderScan(request, at, bytesMax, memory).run()
+                : sortedRange(request, at, memory);
     }
 
     boolean exists(Bytes key) {
@@ -100,38 +101,83 @@ final class RangeReader {
     }
 
     /** The common case: returns keys in key order, and stops at the limit. */
-    private RangeResponse rangeInKeyOrder(RangeRequest request, long at, int bytesMax) {
-        long limit = request.limit() <= 0 ? Long.MAX_VALUE : request.limit();
-        KeyValues.Builder kvs = new KeyValues.Builder();
-        boolean[] more = new boolean[1];
-        index.scan(request.range(), at, (key, offset, length, version) -> {
-            if (kvs.size() == limit || kvs.sizeBytes() >= bytesMax) {
-                more[0] = true;
+    private final class KeyOrderScan implements VersionIndex.Visitor {
+        private final RangeRequest request;
+        private final long at;
+        private final long limit;
+        private final long bytesMax;
+        private final boolean filtered;
+        private final ResponseMemory memory;
+        private final RecordCollector kvs;
+        private final @Nullable RecordReferences references;
+        private Bytes lastKey = Bytes.EMPTY; // only of deferred records
+        private boolean more;
+
+        KeyOrderScan(RangeRequest request, long at, long bytesMax, ResponseMemory memory) {
+            this.request = request;
+            this.at = at;
+            this.bytesMax = bytesMax;
+            this.memory = memory;
+            limit = request.limit() <= 0 ? Long.MAX_VALUE : request.limit();
+            filtered = hasFilters(request);
+            kvs = new RecordCollector(memory);
+            references =
+                    midRevision && at == revision && memory.isLimited() ? new RecordReferences(request, memory) : null;
+        }
+
+        RangeResponse run() {
+            index.scan(request.range(), at, this);
+            long count = more || filtered ? index.count(request.range(), at) : kvs.size();
+            return response(kvs.isDeferred() ? deferred(cursor(), kvs) : kvs.build(), more, count);
+        }
+
+        @Override
+        public boolean visit(byte[] key, int offset, int length, Version version) {
+            if (filtered && !passes(request, version)) {
+                return true;
+            }
+            long bytesBefore = kvs.lengthBytes();
+            if (kvs.size() == limit || bytesBefore >= bytesMax) {
+                more = true;
                 return false;
             }
-            int bytesBefore = kvs.sizeBytes();
             if (request.keysOnly()) {
                 kvs.add(withoutValue(Bytes.wrap(key, offset, length), version));
             } else {
                 int size = records.read(version.main(), version.sub());
                 kvs.add(records.array, 0, size);
             }
-            if (bytesBefore < SAMPLE_BYTES && kvs.sizeBytes() >= SAMPLE_BYTES) {
-                kvs.expect(Math.min(limit, index.count(request.range(), at)));
+            if (references != null) {
+                references.add(version.main(), version.sub());
+            } else if (kvs.isDeferred()) {
+                lastKey = Bytes.copyOf(key, offset, length);
+            }
+            if (!filtered && bytesBefore < SAMPLE_BYTES && kvs.lengthBytes() >= SAMPLE_BYTES) {
+                long fitting = bytesMax / kvs.lengthBytes() + 1; // multiples of the sample
+                long total = Math.min(limit, index.count(request.range(), at));
+                kvs.expect(total / kvs.size() > fitting ? fitting * kvs.size() : total);
             }
             return true;
-        });
-        long count = more[0] ? index.count(request.range(), at) : kvs.size();
-        return response(kvs.build(), more[0], count);
+        }
+
+        private RecordPieces.Cursor cursor() {
+            if (references != null) {
+                return references;
+            }
+            if (!memory.tryUse(2L * lastKey.length())) { // the cursor holds two keys
+                throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+            }
+            return new KeyOrderCursor(
+                    request, new KeyRange(request.range().key(), lastKey.concat(KeyRange.FROM_KEY)), at);
+        }
     }
 
-    /** The general case: filters, sorts and applies the limit before it reads records. */
-    private RangeResponse filteredRange(RangeRequest request, long at) {
+    /** Filters, sorts and applies the limit before it reads the records of the response. */
+    private RangeResponse sortedRange(RangeRequest request, long at, ResponseMemory memory) {
         // With a sort target but no sort order, the limit applies before sorting, as in etcd.
         boolean limitedBefore = request.sortOrder() == SortOrder.NONE && !hasFilters(request) && request.limit() > 0;
         long candidatesMax = limitedBefore && request.limit() < Long.MAX_VALUE ? request.limit() + 1 : Long.MAX_VALUE;
-        boolean byValue = request.sortTarget() == SortTarget.VALUE;
-        List<Hit> hits = new ArrayList<>();
+        SortedHits hits = new SortedHits(request, records, memory);
         long[] count = new long[1];
         index.scan(request.range(), at, (key, offset, length, version) -> {
             if (count[0] == candidatesMax) {
@@ -139,54 +185,41 @@ final class RangeReader {
             }
             count[0]++;
             if (passes(request, version)) {
-                hits.add(hit(key, offset, length, version, byValue));
+                hits.add(key, offset, length, version);
             }
             return true;
         });
-        sort(hits, request);
-        boolean more = request.limit() > 0 && hits.size() > request.limit();
-        KeyValues.Builder kvs = new KeyValues.Builder();
-        for (Hit hit : more ? hits.subList(0, (int) request.limit()) : hits) {
-            add(kvs, hit, request.keysOnly());
-        }
+        KeyValues kvs = collect(hits.sorted(), request, memory);
+        hits.release();
         long total = count[0] == candidatesMax ? index.count(request.range(), at) : count[0];
-        return response(kvs.build(), more, total);
+        return response(kvs, hits.hasMore(), total);
     }
 
-    private Hit hit(byte[] key, int offset, int length, Version version, boolean withRecord) {
-        KeyValue record = withRecord ? KeyValue.decode(records.record(version.main(), version.sub())) : null;
-        return new Hit(
-                Bytes.copyOf(key, offset, length),
-                version.main(),
-                version.sub(),
-                version.create(),
-                version.version(),
-                record);
-    }
-
-    private void add(KeyValues.Builder kvs, Hit hit, boolean keysOnly) {
-        KeyValue record = hit.record();
-        if (record != null) {
-            // Sorted by value, so the record is known. Like etcd, return its lease even for a request without values.
-            kvs.add(
-                    keysOnly
-                            ? new KeyValue(
-                                    record.key(),
-                                    record.createRevision(),
-                                    record.modRevision(),
-                                    record.version(),
-                                    Bytes.EMPTY,
-                                    record.lease())
-                            : record);
-        } else if (keysOnly) {
-            kvs.add(new KeyValue(hit.key(), hit.create(), hit.main(), hit.version(), Bytes.EMPTY, 0));
-        } else {
-            int size = records.read(hit.main(), hit.sub());
-            kvs.add(records.array, 0, size);
+    private KeyValues collect(List<Hit> hits, RangeRequest request, ResponseMemory memory) {
+        RecordCollector kvs = new RecordCollector(memory);
+        for (Hit hit : hits) {
+            if (!request.keysOnly()) {
+                int size = records.read(hit.main(), hit.sub());
+                kvs.add(records.array, 0, size);
+            } else if (request.sortTarget() == SortTarget.VALUE) {
+                kvs.add(RecordReferences.withoutValue(records.borrow(hit.main(), hit.sub()), request));
+            } else {
+                kvs.add(new KeyValue(hit.content(), hit.create(), hit.main(), hit.version(), Bytes.EMPTY, 0));
+            }
         }
+        if (!kvs.isDeferred()) {
+            return kvs.build();
+        }
+        RecordReferences references = new RecordReferences(request, memory);
+        hits.forEach(hit -> references.add(hit.main(), hit.sub()));
+        return deferred(references, kvs);
     }
 
-    private static KeyValue withoutValue(Bytes key, Version version) {
+    private KeyValues deferred(RecordPieces.Cursor cursor, RecordCollector measured) {
+        return KeyValues.ofDeferred(new RecordPieces(store, cursor, measured));
+    }
+
+    static KeyValue withoutValue(Bytes key, Version version) {
         return new KeyValue(key, version.create(), version.main(), version.version(), Bytes.EMPTY, 0);
     }
 
@@ -194,7 +227,7 @@ final class RangeReader {
         return new RangeResponse(ResponseHeader.ofRevision(revision), kvs, more, count);
     }
 
-    private static boolean isInKeyOrder(RangeRequest request) {
+    static boolean isInKeyOrder(RangeRequest request) {
         return request.sortTarget() == SortTarget.KEY && request.sortOrder() != SortOrder.DESCEND;
     }
 
@@ -205,29 +238,10 @@ final class RangeReader {
                 || request.maxCreateRevision() != 0;
     }
 
-    private static boolean passes(RangeRequest request, Version version) {
+    static boolean passes(RangeRequest request, Version version) {
         return (request.maxModRevision() == 0 || version.main() <= request.maxModRevision())
                 && (request.minModRevision() == 0 || version.main() >= request.minModRevision())
                 && (request.maxCreateRevision() == 0 || version.create() <= request.maxCreateRevision())
                 && (request.minCreateRevision() == 0 || version.create() >= request.minCreateRevision());
-    }
-
-    private static void sort(List<Hit> hits, RangeRequest request) {
-        if (isInKeyOrder(request)) {
-            return;
-        }
-        Comparator<Hit> comparator = switch (request.sortTarget()) {
-            case VERSION -> Comparator.comparingLong(Hit::version);
-            case CREATE -> Comparator.comparingLong(Hit::create);
-            case MOD -> Comparator.comparingLong(Hit::main);
-            case VALUE -> Comparator.comparing(RangeReader::value);
-            case KEY, UNRECOGNIZED -> Comparator.comparing(Hit::key);
-        };
-        hits.sort(request.sortOrder() == SortOrder.DESCEND ? comparator.reversed() : comparator);
-    }
-
-    private static Bytes value(Hit hit) {
-        KeyValue record = hit.record();
-        return record == null ? Bytes.EMPTY : record.value();
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
@@ -36,7 +37,19 @@ public interface ReadView {
      * @return the response; its header contains only the revision
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
-    RangeResponse range(RangeRequest request);
+    default RangeResponse range(RangeRequest request) {
+        return range(request, ResponseMemory.UNLIMITED);
+    }
+
+    /**
+     * Reads a range, and defers its records if an account has no room for them. If it has no room to sort or refer to
+     * them either, a published view fails with {@code REQUEST_TOO_MANY_REQUESTS}, and the writer drops the response.
+     *
+     * @param request the request, with all options supported
+     * @param memory account of the response
+     * @return the response; its header contains only the revision
+     */
+    RangeResponse range(RangeRequest request, ResponseMemory memory);
 
     /**
      * Returns whether a key exists.

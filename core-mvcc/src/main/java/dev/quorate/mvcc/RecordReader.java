@@ -23,6 +23,12 @@ abstract class RecordReader {
         return Bytes.copyOf(array, 0, length);
     }
 
+    /** Reads a record and returns it without a copy. It is valid until the next read. */
+    final Bytes borrow(long main, long sub) {
+        int length = read(main, sub);
+        return Bytes.wrap(array, 0, length);
+    }
+
     /** Makes the buffer large enough; its contents may be lost. */
     final void ensureCapacity(int length) {
         if (array.length < length) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.schema;
 
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.storage.WriteBatch;
 import org.apiguardian.api.API;
 
@@ -10,6 +11,12 @@ import org.apiguardian.api.API;
  * @param header request id and user of the proposal
  * @param index index of the log entry
  * @param batch receives the changed rows, except those of keys, which the MVCC writer adds itself
+ * @param response account of the response; dropped if another member has proposed the command
  */
 @API(status = API.Status.INTERNAL)
-public record CommandContext(CommandHeader header, long index, WriteBatch batch) {}
+public record CommandContext(CommandHeader header, long index, WriteBatch batch, ResponseMemory response) {
+    /** Creates a context for a whole response. */
+    public CommandContext(CommandHeader header, long index, WriteBatch batch) {
+        this(header, index, batch, ResponseMemory.UNLIMITED);
+    }
+}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.txn;
 
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -65,9 +66,14 @@ public final class TxnExecutor {
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
     public static TxnResponse read(ReadView view, TxnRequest request) {
+        return read(view, request, ResponseMemory.UNLIMITED);
+    }
+
+    /** Executes a read-only transaction, and counts the response in an account. */
+    public static TxnResponse read(ReadView view, TxnRequest request, ResponseMemory memory) {
         Decision decision = Decision.of(view, request);
         decision.check(view, put -> {});
-        return execute(decision, view, op -> {
+        return execute(decision, view, memory, op -> {
             throw new IllegalArgumentException("not a range request: " + op);
         });
     }
@@ -82,38 +88,44 @@ public final class TxnExecutor {
      *     {@code KEY_NOT_FOUND}
      */
     public static TxnResponse write(MvccWriter writer, TxnRequest request) {
+        return write(writer, request, ResponseMemory.UNLIMITED);
+    }
+
+    /** Executes a transaction, and counts the response in an account. The account has no effect on the changes. */
+    public static TxnResponse write(MvccWriter writer, TxnRequest request, ResponseMemory memory) {
         ReadView view = writer.view();
         Decision decision = Decision.of(view, request);
         decision.check(view, writer::checkPut);
-        return writer.inOneRevision(() -> execute(decision, view, op -> applyChange(writer, op)));
+        return writer.inOneRevision(() -> execute(decision, view, memory, op -> applyChange(writer, op, memory)));
     }
 
-    private static ResponseOp applyChange(MvccWriter writer, RequestOp op) {
+    private static ResponseOp applyChange(MvccWriter writer, RequestOp op, ResponseMemory memory) {
         if (op instanceof PutRequest put) {
-            return writer.put(put);
+            return writer.put(put, memory);
         } else if (op instanceof DeleteRangeRequest delete) {
-            return writer.deleteRange(delete);
+            return writer.deleteRange(delete, memory);
         }
         throw new IllegalArgumentException("unknown operation: " + op);
     }
 
-    private static TxnResponse execute(Decision decision, ReadView view, Function<RequestOp, ResponseOp> change) {
-        List<ResponseOp> responses = responses(decision, view, change);
+    private static TxnResponse execute(
+            Decision decision, ReadView view, ResponseMemory memory, Function<RequestOp, ResponseOp> change) {
+        List<ResponseOp> responses = responses(decision, view, memory, change);
         return new TxnResponse(ResponseHeader.ofRevision(view.revision()), decision.succeeded(), responses);
     }
 
     private static List<ResponseOp> responses(
-            Decision decision, ReadView view, Function<RequestOp, ResponseOp> change) {
+            Decision decision, ReadView view, ResponseMemory memory, Function<RequestOp, ResponseOp> change) {
         List<ResponseOp> responses = new ArrayList<>(decision.ops().size());
         int nested = 0;
         for (RequestOp op : decision.ops()) {
             if (op instanceof RangeRequest range) {
-                responses.add(view.range(range));
+                responses.add(view.range(range, memory));
             } else if (op instanceof TxnRequest) {
                 Decision inner = decision.nested().get(nested++);
                 // As in etcd, the header of a nested response has no revision.
                 responses.add(new TxnResponse(
-                        ResponseHeader.ofRevision(0), inner.succeeded(), responses(inner, view, change)));
+                        ResponseHeader.ofRevision(0), inner.succeeded(), responses(inner, view, memory, change)));
             } else {
                 responses.add(change.apply(op));
             }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -56,8 +58,11 @@ class RpcTableTest {
                 .filter(rpc -> rpc.name().equals("etcdserverpb.KV/Range"))
                 .findFirst()
                 .orElseThrow();
-        assertThat(range.encoder().apply(response).get(1)).isSameAs(kvs.packed());
-        assertThat(range.encode(response)).isEqualTo(whole.toBytes());
+        EncodedResponse encoded = range.encode(response, ResponseMemory.UNLIMITED);
+        assertThat(encoded.next(Integer.MAX_VALUE)).isEqualTo(whole.toBytes());
+        EncodedResponse again = range.encode(response, ResponseMemory.UNLIMITED);
+        again.next(100);
+        assertThat(again.next(100).sharedArray()).isSameAs(kvs.packed().sharedArray());
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.inbound;
 
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -24,6 +25,18 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Kv {
+    /**
+     * Returns the same service for one call of a transport. Its response counts in an account, and may contain deferred
+     * records.
+     *
+     * @param memory account of the call
+     * @return the service; by default this one, with whole responses
+     */
+    @API(status = API.Status.INTERNAL)
+    default Kv within(ResponseMemory memory) {
+        return this;
+    }
+
     /**
      * Reads a range of keys.
      *

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.message;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoShape;
@@ -28,7 +27,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class ResponseMessages {
-    private static final int COPIED_BYTES_MAX = 4 << 10;
     /** Header of a decoded message that has none. */
     static final ResponseHeader NO_HEADER = new ResponseHeader(0, 0, 0, 0);
 
@@ -96,28 +94,8 @@ public final class ResponseMessages {
         writeCount(writer.rawBytes(response.kvs().packed()), response);
     }
 
-    private static void writeCount(ProtoWriter writer, RangeResponse response) {
+    static void writeCount(ProtoWriter writer, RangeResponse response) {
         writer.bool(3, response.more()).varint(4, response.count());
-    }
-
-    /**
-     * Encodes a {@code RangeResponse}. The records of a large one are not copied.
-     *
-     * @param response the message
-     * @return consecutive parts of the encoded message
-     */
-    public static List<Bytes> encodeInParts(RangeResponse response) {
-        Bytes records = response.kvs().packed();
-        if (records.length() <= COPIED_BYTES_MAX) {
-            ProtoWriter writer = new ProtoWriter(sizeMax(response));
-            write(writer, response);
-            return List.of(writer.toBytes());
-        }
-        ProtoWriter before = new ProtoWriter();
-        header(before, 1, response.header());
-        ProtoWriter after = new ProtoWriter();
-        writeCount(after, response);
-        return List.of(before.toBytes(), records, after.toBytes());
     }
 
     /**
@@ -264,27 +242,23 @@ public final class ResponseMessages {
         writer.bool(2, response.succeeded());
         for (ResponseOp op : response.responses()) {
             int mark = writer.begin(3);
-            write(writer, op);
+            int nested = writer.begin(KvResponseParts.fieldOf(op));
+            writeFields(writer, op);
+            writer.end(nested);
             writer.end(mark);
         }
     }
 
-    private static void write(ProtoWriter writer, ResponseOp op) {
-        int mark;
+    static void writeFields(ProtoWriter writer, ResponseOp op) {
         if (op instanceof RangeResponse range) {
-            mark = writer.begin(1);
             write(writer, range);
         } else if (op instanceof PutResponse put) {
-            mark = writer.begin(2);
             write(writer, put);
         } else if (op instanceof DeleteRangeResponse delete) {
-            mark = writer.begin(3);
             write(writer, delete);
         } else {
-            mark = writer.begin(4);
             write(writer, (TxnResponse) op);
         }
-        writer.end(mark);
     }
 
     /**

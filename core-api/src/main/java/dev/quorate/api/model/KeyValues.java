@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * List of key-value pairs that are stored encoded in one array.
@@ -22,18 +23,32 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public final class KeyValues extends AbstractList<KeyValue> implements RandomAccess {
     /** Empty list. */
-    public static final KeyValues EMPTY = new KeyValues(Bytes.EMPTY, new int[0], 0);
+    public static final KeyValues EMPTY = new KeyValues(Bytes.EMPTY, new int[0], 0, null);
 
     private static final int FIELD = 2;
 
     private final Bytes packed;
     private final int[] ends; // ends[i]: index in packed after record i; may be longer than size
     private final int size;
+    private final @Nullable DeferredRecords deferred;
 
-    private KeyValues(Bytes packed, int[] ends, int size) {
+    private KeyValues(Bytes packed, int[] ends, int size, @Nullable DeferredRecords deferred) {
         this.packed = packed;
         this.ends = ends;
         this.size = size;
+        this.deferred = deferred;
+    }
+
+    /** Returns a list whose pairs can be read only through {@link #deferred}. Only transports get such a list. */
+    @API(status = API.Status.INTERNAL)
+    public static KeyValues ofDeferred(DeferredRecords records) {
+        return new KeyValues(Bytes.EMPTY, new int[0], records.size(), records);
+    }
+
+    /** Returns the source of the pairs; null if they are in memory. */
+    @API(status = API.Status.INTERNAL)
+    public @Nullable DeferredRecords deferred() {
+        return deferred;
     }
 
     /**
@@ -68,7 +83,7 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
      */
     public Bytes encoded(int index) {
         Objects.checkIndex(index, size);
-        ProtoReader reader = new ProtoReader(packed.slice(index == 0 ? 0 : ends[index - 1], ends[index]));
+        ProtoReader reader = new ProtoReader(packed().slice(index == 0 ? 0 : ends[index - 1], ends[index]));
         reader.next();
         return reader.bytes();
     }
@@ -79,13 +94,17 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
      * @return the shared bytes
      */
     public Bytes packed() {
+        if (deferred != null) {
+            throw new IllegalStateException("the records are not in memory");
+        }
         return packed;
     }
 
     /** Builder of a list. Not thread-safe. */
     public static final class Builder {
         /** Limits the unused capacity if later records are smaller than estimated. */
-        private static final int EXPECTED_BYTES_MAX = 8 << 20;
+        @API(status = API.Status.INTERNAL)
+        public static final int EXPECTED_BYTES_MAX = 8 << 20;
 
         private final ProtoWriter writer = new ProtoWriter(256);
         private int[] ends = new int[8];
@@ -173,7 +192,7 @@ public final class KeyValues extends AbstractList<KeyValue> implements RandomAcc
          * @return the list
          */
         public KeyValues build() {
-            return size == 0 ? EMPTY : new KeyValues(writer.toBytes(), ends, size);
+            return size == 0 ? EMPTY : new KeyValues(writer.toBytes(), ends, size, null);
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.ResponseMemory;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -30,11 +31,22 @@ final class Calls {
     private final Endpoints endpoints;
     private final int sendBytesMax;
     private final Caller caller;
+    private final ResponseMemory memory;
 
     Calls(Endpoints endpoints, int sendBytesMax, Caller caller) {
+        this(endpoints, sendBytesMax, caller, ResponseMemory.UNLIMITED);
+    }
+
+    private Calls(Endpoints endpoints, int sendBytesMax, Caller caller, ResponseMemory memory) {
         this.endpoints = endpoints;
         this.sendBytesMax = sendBytesMax;
         this.caller = caller;
+        this.memory = memory;
+    }
+
+    /** Returns calls whose responses count in an account while they arrive, and fail if it has no room. */
+    Calls within(ResponseMemory account) {
+        return new Calls(endpoints, sendBytesMax, caller, account);
     }
 
     /**
@@ -53,11 +65,13 @@ final class Calls {
                     StatusCode.RESOURCE_EXHAUSTED,
                     "trying to send message larger than max (" + writer.size() + " vs. " + sendBytesMax + ")"));
         }
-        ClientCall<Bytes, Bytes> call = newCall(method, MethodDescriptor.MethodType.UNARY);
         UnaryResponse<A> listener = new UnaryResponse<>(response);
+        CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(
+                new ResponseMeter(memory, method.endsWith("/Range"), listener.future));
+        ClientCall<Bytes, Bytes> call = newCall(method, MethodDescriptor.MethodType.UNARY, options);
         listener.future.whenComplete((result, failure) -> {
-            if (listener.future.isCancelled()) {
-                call.cancel("canceled by the client", null);
+            if (failure != null) {
+                call.cancel("the response is no longer needed", null); // no effect on a closed call
             }
         });
         call.start(listener, headers(false));
@@ -69,12 +83,13 @@ final class Calls {
 
     /** Starts a call with streams of messages. The caller requests responses from the returned call. */
     ClientCall<Bytes, Bytes> stream(String method, boolean requireLeader, ClientCall.Listener<Bytes> listener) {
-        ClientCall<Bytes, Bytes> call = newCall(method, MethodDescriptor.MethodType.BIDI_STREAMING);
+        ClientCall<Bytes, Bytes> call =
+                newCall(method, MethodDescriptor.MethodType.BIDI_STREAMING, CallOptions.DEFAULT);
         call.start(listener, headers(requireLeader));
         return call;
     }
 
-    private ClientCall<Bytes, Bytes> newCall(String method, MethodDescriptor.MethodType type) {
+    private ClientCall<Bytes, Bytes> newCall(String method, MethodDescriptor.MethodType type, CallOptions options) {
         MethodDescriptor<Bytes, Bytes> descriptor = METHODS.computeIfAbsent(
                 method,
                 name -> MethodDescriptor.<Bytes, Bytes>newBuilder()
@@ -83,7 +98,7 @@ final class Calls {
                         .setRequestMarshaller(MessageBytes.INSTANCE)
                         .setResponseMarshaller(MessageBytes.INSTANCE)
                         .build());
-        return endpoints.next().newCall(descriptor, CallOptions.DEFAULT);
+        return endpoints.next().newCall(descriptor, options);
     }
 
     private Metadata headers(boolean requireLeader) {

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.model.CompactionRequest;
@@ -22,6 +23,11 @@ import java.util.concurrent.CompletableFuture;
 /** Key-value service of the members. */
 record RemoteKv(Calls calls) implements Kv {
     private static final String SERVICE = "etcdserverpb.KV/";
+
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new RemoteKv(calls.within(memory));
+    }
 
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {

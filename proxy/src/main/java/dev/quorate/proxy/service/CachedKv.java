@@ -3,6 +3,7 @@ package dev.quorate.proxy.service;
 
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.Compare;
@@ -35,6 +36,11 @@ import java.util.function.Function;
  * @param metrics counts hits and misses
  */
 record CachedKv(Kv kv, KvCache cache, boolean readsCached, ProxyMetrics metrics) implements Kv {
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new CachedKv(kv.within(memory), cache, readsCached, metrics);
+    }
+
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         if (!readsCached) {

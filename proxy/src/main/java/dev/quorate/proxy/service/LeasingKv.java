@@ -4,6 +4,7 @@ package dev.quorate.proxy.service;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -27,6 +28,11 @@ import java.util.concurrent.CompletableFuture;
  * @param readsCached whether reads use claims
  */
 record LeasingKv(Leasing leasing, Kv kv, boolean readsCached) implements Kv {
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new LeasingKv(leasing, kv.within(memory), readsCached);
+    }
+
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         LeasingSession session = leasing.session();

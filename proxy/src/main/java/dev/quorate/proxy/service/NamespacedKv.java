@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -28,6 +29,11 @@ record NamespacedKv(Kv kv, Namespace namespace) implements Kv {
     /** With the prefix, an empty key would name the prefix itself. */
     private static <A> CompletableFuture<A> requireKey(Bytes key, Supplier<CompletableFuture<A>> request) {
         return key.isEmpty() ? CompletableFuture.failedFuture(EtcdError.EMPTY_KEY.exception()) : request.get();
+    }
+
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new NamespacedKv(kv.within(memory), namespace);
     }
 
     @Override

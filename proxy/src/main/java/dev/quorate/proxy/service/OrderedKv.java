@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -28,6 +29,11 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 record OrderedKv(Kv kv, AtomicLong latestRevision) implements Kv {
     private static final int ATTEMPTS_MAX = 15;
+
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new OrderedKv(kv.within(memory), latestRevision);
+    }
 
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {

@@ -4,6 +4,7 @@ package dev.quorate.server.app;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.auth.AuthState;
@@ -61,10 +62,15 @@ final class Access {
 
     /** Proposes a command with the identity of the caller. */
     <R> CompletableFuture<R> propose(Command<R> command) {
+        return propose(command, ResponseMemory.UNLIMITED);
+    }
+
+    /** Proposes a command with the identity of the caller, and counts its response in an account. */
+    <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
         if (!state().enabled()) {
-            return control.replication().proposals().propose(command);
+            return control.replication().proposals().propose(command, Identity.NONE, response);
         }
-        return identified(identity -> control.replication().proposals().propose(command, identity));
+        return identified(identity -> control.replication().proposals().propose(command, identity, response));
     }
 
     /**

@@ -2,6 +2,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.mvcc.MvccWriter;
@@ -165,13 +166,14 @@ final class Applier implements StateMachine {
             return;
         }
         CommandHeader header = Commands.header(entry.data());
-        CommandContext context = new CommandContext(header, entry.index(), batch);
         Proposals own = proposals;
         if (own != null && own.remove(header.id()) instanceof CommandProposal<?> proposal) {
-            proposal.apply(commands, context);
+            proposal.apply(commands, new CommandContext(header, entry.index(), batch, proposal.responseMemory()));
             appliedProposals.add(proposal);
         } else {
-            apply(Commands.decode(entry.data()).command(), context);
+            apply(
+                    Commands.decode(entry.data()).command(),
+                    new CommandContext(header, entry.index(), batch, ResponseMemory.DROPPED));
         }
     }
 

@@ -2,6 +2,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandKind;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandProposal<R> extends Proposal<R> {
     private final Command<R> command;
+    private final ResponseMemory responseMemory;
 
     // Confined to the apply thread.
     private @Nullable R response;
@@ -23,8 +25,17 @@ final class CommandProposal<R> extends Proposal<R> {
     private @Nullable CompletableFuture<?> failureReported;
 
     CommandProposal(long id, Command<R> command, long startNanos) {
+        this(id, command, startNanos, ResponseMemory.UNLIMITED);
+    }
+
+    CommandProposal(long id, Command<R> command, long startNanos, ResponseMemory responseMemory) {
         super(id, startNanos);
         this.command = command;
+        this.responseMemory = responseMemory;
+    }
+
+    ResponseMemory responseMemory() {
+        return responseMemory;
     }
 
     CommandKind kind() {

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
@@ -42,6 +43,9 @@ final class KvService implements Kv {
     /** Ranges of several keys run on the pool for long reads if they may be larger than this. */
     private static final long SHORT_RANGE_BYTES = 512 << 10;
 
+    /** A page of a range stream ends at this fraction of the share for responses. */
+    private static final int PAGES_IN_SHARE = 16;
+
     private final MvccStore store;
     private final TxnChecks checks;
     private final Access access;
@@ -53,6 +57,8 @@ final class KvService implements Kv {
     private final int streamChunkBytes;
     private final OperationCounts counts;
     private final RequestTimes times;
+    private final ResponseReservations reservations;
+    private final ResponseMemory memory;
 
     KvService(
             MemberState state,
@@ -72,9 +78,11 @@ final class KvService implements Kv {
         this.times = state.support().times();
         this.checks = new TxnChecks(settings.txnOpsMax());
         this.streamChunkBytes = settings.requestBytesMax();
+        this.reservations = new ResponseReservations(store, reads);
+        this.memory = ResponseMemory.UNLIMITED;
     }
 
-    private KvService(KvService shared, Access access) {
+    private KvService(KvService shared, Access access, ResponseMemory memory) {
         this.store = shared.store;
         this.engine = shared.engine;
         this.access = access;
@@ -86,11 +94,18 @@ final class KvService implements Kv {
         this.times = shared.times;
         this.checks = shared.checks;
         this.streamChunkBytes = shared.streamChunkBytes;
+        this.reservations = shared.reservations;
+        this.memory = memory;
     }
 
     /** Returns the same service with the permissions of a caller. */
     KvService as(Access caller) {
-        return new KvService(this, caller);
+        return new KvService(this, caller, memory);
+    }
+
+    @Override
+    public Kv within(ResponseMemory account) {
+        return new KvService(this, access, account);
     }
 
     @Override
@@ -136,7 +151,7 @@ final class KvService implements Kv {
 
     private RangeResponse permittedRange(Supplier<Identity> reader, RangeRequest request) {
         AuthState auth = access.check(reader, request);
-        RangeResponse response = headers.fill(store.range(request));
+        RangeResponse response = headers.fill(store.<RangeResponse>read(view -> view.range(request, memory)));
         access.recheck(auth);
         return response;
     }
@@ -171,7 +186,8 @@ final class KvService implements Kv {
                 !request.serializable(),
                 () -> {
                     AuthState auth = access.check(reader, request);
-                    return withHeaders(store.rangeStream(request, streamChunkBytes), auth);
+                    return withHeaders(
+                            store.rangeStream(request, streamChunkBytes, memory.shareBytes() / PAGES_IN_SHARE), auth);
                 },
                 () -> true));
     }
@@ -199,7 +215,12 @@ final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return access.propose(new Command.Put(request));
+        return request.prevKv() ? propose(request, new Command.Put(request)) : access.propose(new Command.Put(request));
+    }
+
+    private <R> CompletableFuture<R> propose(RequestOp request, Command<R> command) {
+        memory.require();
+        return reservations.propose(request, access, memory, () -> access.propose(command, memory));
     }
 
     @Override
@@ -209,12 +230,12 @@ final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return access.propose(new Command.DeleteRange(request));
+        return propose(request, new Command.DeleteRange(request));
     }
 
     @Override
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return txn(request, access::propose);
+        return txn(request, command -> propose(request, command));
     }
 
     /** Executes a transaction, and passes it to a function if it can write. */
@@ -253,7 +274,8 @@ final class KvService implements Kv {
 
     private TxnResponse permittedRead(Supplier<Identity> reader, TxnRequest request) {
         AuthState auth = access.check(reader, request);
-        TxnResponse response = counted(request, store.read(view -> headers.fill(TxnExecutor.read(view, request))));
+        TxnResponse response =
+                counted(request, store.read(view -> headers.fill(TxnExecutor.read(view, request, memory))));
         access.recheck(auth);
         return response;
     }

@@ -4,6 +4,7 @@ package dev.quorate.server.app;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.auth.Identity;
@@ -93,7 +94,12 @@ final class Proposals {
      * @return the response, once the command is applied
      */
     <R> CompletableFuture<R> propose(Command<R> command, Identity caller) {
-        return propose(command, caller, consensus::propose);
+        return propose(command, caller, ResponseMemory.UNLIMITED);
+    }
+
+    /** Proposes a command of a user, and counts its response in an account. */
+    <R> CompletableFuture<R> propose(Command<R> command, Identity caller, ResponseMemory response) {
+        return propose(command, caller, response, consensus::propose);
     }
 
     /**
@@ -107,11 +113,18 @@ final class Proposals {
      *     the command was appended to the log
      */
     <R> CompletableFuture<R> proposeInTerm(Command<R> command, long term) {
-        return propose(command, LEADER, (encoded, listener) -> consensus.proposeInTerm(encoded, term, listener));
+        return propose(
+                command,
+                LEADER,
+                ResponseMemory.UNLIMITED,
+                (encoded, listener) -> consensus.proposeInTerm(encoded, term, listener));
     }
 
     private <R> CompletableFuture<R> propose(
-            Command<R> command, Identity caller, BiConsumer<Bytes, Consensus.DropListener> log) {
+            Command<R> command,
+            Identity caller,
+            ResponseMemory response,
+            BiConsumer<Bytes, Consensus.DropListener> log) {
         if (stopped) {
             return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
         }
@@ -124,7 +137,7 @@ final class Proposals {
         if (encoded.length() > requestBytesMax) {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
         }
-        Proposal<R> proposal = new CommandProposal<>(id, command, clock.monotonicNanos());
+        Proposal<R> proposal = new CommandProposal<>(id, command, clock.monotonicNanos(), response);
         pending.put(id, proposal);
         log.accept(encoded, reason -> drop(proposal, reason));
         return proposal;

@@ -79,6 +79,7 @@ final class ServiceSet implements Services, Delegate.Source {
         maintenance = new MaintenanceService(state, replication, transfers, headers, defragmentations, environment);
         KvService.QuotaAlarmer quota =
                 new KvService.QuotaAlarmer(state.support().quota(), maintenance);
+        state.store().whenDeferredReadFails(faults::fail);
         kv = new KvService(state, replication, headers, quota, settings, all);
         leases = new LeaseService(
                 state,

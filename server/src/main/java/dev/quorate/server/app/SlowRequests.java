@@ -3,17 +3,17 @@ package dev.quorate.server.app;
 
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.message.KvResponseParts;
 import dev.quorate.api.message.RequestText;
 import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
-import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.DurationText;
@@ -115,28 +115,23 @@ final class SlowRequests {
     }
 
     private static String responseText(@Nullable Object outcome, boolean readOnly) {
-        ProtoWriter writer = new ProtoWriter(256);
-        String counts = "";
-        if (outcome instanceof RangeResponse range) {
-            ResponseMessages.write(writer, range);
-            counts = readOnly ? countOf(range) + " " : "";
-        } else if (outcome instanceof TxnResponse txn) {
-            ResponseMessages.write(writer, txn);
-            counts = readOnly
-                    ? txn.responses().stream()
-                            .map(response -> response instanceof RangeResponse range ? countOf(range) : "")
-                            .collect(Collectors.joining(" ", "responses:<", "> "))
-                    : "";
-        } else if (outcome instanceof PutResponse put) {
-            ResponseMessages.write(writer, put);
-        } else if (outcome instanceof DeleteRangeResponse deletion) {
-            ResponseMessages.write(writer, deletion);
-        } else if (outcome instanceof CompactionResponse compaction) {
+        if (outcome instanceof CompactionResponse compaction) {
+            ProtoWriter writer = new ProtoWriter(64);
             ResponseMessages.write(writer, compaction);
-        } else {
+            return "size:" + writer.size();
+        }
+        if (!(outcome instanceof ResponseOp response)) {
             return "";
         }
-        return counts + "size:" + writer.toBytes().length();
+        String counts = "";
+        if (readOnly && response instanceof RangeResponse range) {
+            counts = countOf(range) + " ";
+        } else if (readOnly && response instanceof TxnResponse txn) {
+            counts = txn.responses().stream()
+                    .map(op -> op instanceof RangeResponse range ? countOf(range) : "")
+                    .collect(Collectors.joining(" ", "responses:<", "> "));
+        }
+        return counts + "size:" + KvResponseParts.encode(response).lengthBytes();
     }
 
     private static String countOf(RangeResponse response) {

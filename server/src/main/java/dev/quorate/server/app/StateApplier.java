@@ -73,22 +73,22 @@ final class StateApplier implements CommandTarget {
 
     @Override
     public RangeResponse range(RangeRequest request, CommandContext context) {
-        return headers.fill(keys.view().range(request));
+        return headers.fill(keys.view().range(request, context.response()));
     }
 
     @Override
     public PutResponse put(PutRequest request, CommandContext context) {
-        return headers.fill(keys.put(request));
+        return headers.fill(keys.put(request, context.response()));
     }
 
     @Override
     public DeleteRangeResponse deleteRange(DeleteRangeRequest request, CommandContext context) {
-        return headers.fill(keys.deleteRange(request));
+        return headers.fill(keys.deleteRange(request, context.response()));
     }
 
     @Override
     public TxnResponse txn(TxnRequest request, CommandContext context) {
-        return headers.fill(TxnExecutor.write(keys, request));
+        return headers.fill(TxnExecutor.write(keys, request, context.response()));
     }
 
     @Override

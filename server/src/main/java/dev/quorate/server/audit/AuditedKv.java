@@ -3,6 +3,7 @@ package dev.quorate.server.audit;
 
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -18,6 +19,11 @@ import java.util.concurrent.CompletableFuture;
 /** Key-value service that records calls. */
 record AuditedKv(Kv kv, CallAudit audit) implements Kv {
     private static final String SERVICE = "etcdserverpb.KV/";
+
+    @Override
+    public Kv within(ResponseMemory memory) {
+        return new AuditedKv(kv.within(memory), audit);
+    }
 
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {

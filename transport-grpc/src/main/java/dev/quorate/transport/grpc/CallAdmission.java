@@ -5,6 +5,9 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.wire.rpc.Rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -32,6 +35,7 @@ final class CallAdmission {
     private final Services services;
     private final int messageBytesMax;
     private final RawMarshaller requests;
+    private final MemoryShare responses;
 
     /**
      * Creates the checks of a member.
@@ -41,8 +45,14 @@ final class CallAdmission {
      */
     CallAdmission(Services services, int messageBytesMax) {
         this.services = services;
+        this.responses = services.memory().share(MemoryBudget.Use.RESPONSES);
         this.messageBytesMax = messageBytesMax;
         this.requests = new RawMarshaller(messageBytesMax);
+    }
+
+    /** Opens the account for the response of a call. */
+    ResponseMemory openResponse() {
+        return new ResponseMemory(responses);
     }
 
     /** Returns the marshaller for requests. */

@@ -52,6 +52,13 @@ final class CallCounters implements ServerInterceptor {
                 "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.");
     }
 
+    /** Counts bytes that a call has sent without {@link ServerCall#sendMessage}. */
+    static void countSent(ServerCall<?, ?> call, int bytes) {
+        if (call instanceof Counted<?, ?> counted) {
+            counted.countSent(bytes);
+        }
+    }
+
     /** Registers the metrics of a method, so that they are reported as zero before the first call. */
     void prepare(MethodDescriptor<?, ?> method) {
         of(method);
@@ -149,8 +156,6 @@ final class CallCounters implements ServerInterceptor {
             method.sent();
             if (message instanceof Bytes bytes) {
                 sentBytes.add(bytes.length());
-            } else if (message instanceof ResponseParts parts) {
-                sentBytes.add(parts.available());
             }
             super.sendMessage(message);
         }
@@ -170,6 +175,10 @@ final class CallCounters implements ServerInterceptor {
             end(deadline != null && deadline.isExpired() ? Status.Code.DEADLINE_EXCEEDED : Status.Code.CANCELLED);
         }
 
+        void countSent(int bytes) {
+            sentBytes.add(bytes);
+        }
+
         void end(Status.Code code) {
             if (!ended) {
                 ended = true;
@@ -185,12 +194,13 @@ final class CallCounters implements ServerInterceptor {
     }
 
     private static boolean isUnary(ServerCall<?, ?> call) {
-        return call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+        MethodDescriptor.MethodType type = call.getMethodDescriptor().getType();
+        return type == UnaryCall.TYPE || type == MethodDescriptor.MethodType.UNARY;
     }
 
     private RpcCounters countersOf(MethodDescriptor<?, ?> method) {
         String type = switch (method.getType()) {
-            case UNARY -> "unary";
+            case UNARY, UNKNOWN -> "unary";
             case CLIENT_STREAMING -> "client_stream";
             case SERVER_STREAMING -> "server_stream";
             default -> "bidi_stream";

@@ -5,6 +5,8 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.wire.rpc.ReaderTimeout;
 import dev.quorate.wire.rpc.ResponseStream;
 import dev.quorate.wire.rpc.ServerStreamRpc;
 import io.grpc.Metadata;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Call with one request and a stream of responses. Responses are produced in batches, and only while the connection is
- * writable, so a slow client costs the memory of one batch.
+ * writable, so a slow client costs the memory of one batch. A batch counts in the share for responses until it is
+ * written.
  *
  * <p>Responses are produced on the pool and sent on the event loop.
  */
@@ -49,6 +52,8 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
     private final @Nullable Status refusal;
     private final Services services;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
+    private final ResponseMemory memory;
+    private final ReaderTimeout timeout;
     private @Nullable Bytes request;
     private @Nullable ResponseStream responses; // confined, as the fields below, to the event loop
     private boolean producing;
@@ -61,6 +66,8 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
         this.call = call;
         this.refusal = refusal;
         this.services = services;
+        this.memory = method.admission().openResponse();
+        this.timeout = CallStream.ofStarting(call).timeout(memory);
     }
 
     @Override
@@ -83,8 +90,7 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
         }
         try {
             method.rpc()
-                    .method()
-                    .apply(services, new ProtoReader(message))
+                    .call(services, new ProtoReader(message), memory)
                     .whenComplete((opened, failure) -> replies.offer(call, () -> {
                         if (failure != null) {
                             end(Failures.statusOfStream(failure));
@@ -107,6 +113,13 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
     public void onCancel() {
         ended = true;
         closeResponses();
+        onComplete();
+    }
+
+    @Override
+    public void onComplete() {
+        timeout.stop();
+        memory.close();
     }
 
     private void produceNext() {
@@ -119,6 +132,7 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
             return;
         }
         producing = true;
+        timeout.pause();
         try {
             method.pool().execute(() -> produce(source));
         } catch (RejectedExecutionException e) {
@@ -142,8 +156,11 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
                 if (response == null) {
                     return () -> end(Status.OK);
                 }
-                batch.add(response);
                 bytes += response.length();
+                if (!memory.tryCover(bytes)) {
+                    throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+                }
+                batch.add(response);
             }
             return this::produceNext;
         } catch (RuntimeException | Error e) {
@@ -159,6 +176,9 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
             }
         } finally {
             producing = false;
+        }
+        if (!ended) {
+            timeout.restart();
         }
         then.run();
     }

@@ -12,7 +12,6 @@ import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
 import dev.quorate.wire.v3electionpb.V3ElectionProto;
 import dev.quorate.wire.v3lockpb.V3LockProto;
-import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
@@ -65,7 +64,7 @@ final class ServiceMethods {
     private ServerServiceDefinition define(Schema service, List<Rpc> rpcs) {
         io.grpc.ServiceDescriptor.Builder descriptor =
                 io.grpc.ServiceDescriptor.newBuilder(service.name()).setSchemaDescriptor(service);
-        List<? extends ServerMethodDefinition<Bytes, ?>> methods =
+        List<ServerMethodDefinition<Bytes, Bytes>> methods =
                 rpcs.stream().map(rpc -> define(service, rpc)).toList();
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
@@ -73,26 +72,26 @@ final class ServiceMethods {
         return definition.build();
     }
 
-    private ServerMethodDefinition<Bytes, ?> define(Schema service, Rpc rpc) {
+    private ServerMethodDefinition<Bytes, Bytes> define(Schema service, Rpc rpc) {
         return rpc instanceof UnaryRpc<?, ?> unary
-                ? define(service, rpc, ResponseParts.MARSHALLER, UnaryCall.handler(unary, admission, pool, log))
-                : define(service, rpc, RawMarshaller.INSTANCE, streamHandlerOf(rpc));
+                ? define(service, rpc, UnaryCall.handler(unary, admission, pool, log))
+                : define(service, rpc, streamHandlerOf(rpc));
     }
 
-    private <A> ServerMethodDefinition<Bytes, A> define(
-            Schema service, Rpc rpc, Marshaller<A> responses, ServerCallHandler<Bytes, A> handler) {
+    private ServerMethodDefinition<Bytes, Bytes> define(
+            Schema service, Rpc rpc, ServerCallHandler<Bytes, Bytes> handler) {
         String name = Objects.requireNonNull(io.grpc.MethodDescriptor.extractBareMethodName(rpc.name()));
         MethodType type = switch (rpc.kind()) {
-            case UNARY -> MethodType.UNARY;
+            case UNARY -> UnaryCall.TYPE;
             case SERVER_STREAMING -> MethodType.SERVER_STREAMING;
             case BIDI_STREAMING -> MethodType.BIDI_STREAMING;
         };
         return ServerMethodDefinition.create(
-                io.grpc.MethodDescriptor.<Bytes, A>newBuilder()
+                io.grpc.MethodDescriptor.<Bytes, Bytes>newBuilder()
                         .setType(type)
                         .setFullMethodName(rpc.name())
                         .setRequestMarshaller(admission.requests())
-                        .setResponseMarshaller(responses)
+                        .setResponseMarshaller(RawMarshaller.INSTANCE)
                         .setSchemaDescriptor(new MethodSchema(service, name))
                         .build(),
                 handler);

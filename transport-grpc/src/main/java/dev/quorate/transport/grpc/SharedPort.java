@@ -43,7 +43,7 @@ import org.slf4j.event.Level;
  * <p>If the port has TLS, a connection that starts with a handshake is decrypted first.
  * {@link PortTls#plaintextAllowed} decides about the other connections.
  *
- * <p>This is the only class that uses internals of grpc-netty.
+ * <p>Uses internals of grpc-netty.
  */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPort.class);
@@ -299,7 +299,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                     .addAfter(
                             context.name(), null, new PingAckDelay(new PingedConnection(http2), limits.pingMinNanos()));
             context.pipeline().addAfter(context.name(), null, new WriteTurns());
-            events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(context, event)));
+            events.forEach(event -> context.fireUserEventTriggered(
+                    CallStream.attach(context.channel(), http2, ConnectionCaller.attach(context, event))));
             context.pipeline().remove(this);
         }
 

@@ -4,9 +4,16 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.message.EncodedResponse;
+import dev.quorate.wire.rpc.OutgoingResponse;
+import dev.quorate.wire.rpc.ReaderTimeout;
 import dev.quorate.wire.rpc.UnaryRpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
@@ -25,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         implements BiConsumer<@Nullable A, @Nullable Throwable>, ReplyQueue.Reply {
+    /**
+     * Type under which gRPC knows a unary method. With {@code UNARY} it would hold the headers back, and insist on a
+     * message of its own; {@link PieceWriter} needs the opposite.
+     */
+    static final MethodDescriptor.MethodType TYPE = MethodDescriptor.MethodType.UNKNOWN;
+
     private static final String TXN = "etcdserverpb.KV/Txn";
 
     /** A longer transaction may have so many operations that decoding and checking it would block an event loop. */
@@ -42,19 +55,19 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
      */
     private record Method<A>(
             UnaryRpc<?, A> rpc, CallAdmission admission, int bytesOnLoopMax, Executor pool, CallLog log)
-            implements ServerCallHandler<Bytes, ResponseParts> {
+            implements ServerCallHandler<Bytes, Bytes> {
         @Override
-        public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, ResponseParts> call, Metadata headers) {
+        public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
             call.request(2);
             return new UnaryCall<>(this, call, admission.refusal(rpc, headers), admission.servicesFor(call, headers));
         }
 
-        CompletableFuture<A> serve(Services services, Bytes request) {
+        CompletableFuture<A> serve(Services services, Bytes request, ResponseMemory memory) {
             if (request.length() <= bytesOnLoopMax) {
-                return rpc.call(services, new ProtoReader(request));
+                return rpc.call(services, new ProtoReader(request), memory);
             }
             try {
-                return CompletableFuture.supplyAsync(() -> rpc.call(services, new ProtoReader(request)), pool)
+                return CompletableFuture.supplyAsync(() -> rpc.call(services, new ProtoReader(request), memory), pool)
                         .thenCompose(Function.identity());
             } catch (RejectedExecutionException e) {
                 return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
@@ -63,10 +76,14 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     private final Method<A> method;
-    private final ServerCall<Bytes, ResponseParts> call;
+    private final ServerCall<Bytes, Bytes> call;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private final @Nullable Status refusal;
     private final Services services;
+    private final CallStream stream;
+    private final ResponseMemory memory;
+    private @Nullable ReaderTimeout timeout;
+    private @Nullable PieceWriter pieces;
     private boolean served;
     private Bytes request = Bytes.EMPTY;
     private long startNanos;
@@ -74,16 +91,17 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     private @Nullable A response;
     private @Nullable Throwable failure;
 
-    private UnaryCall(
-            Method<A> method, ServerCall<Bytes, ResponseParts> call, @Nullable Status refusal, Services services) {
+    private UnaryCall(Method<A> method, ServerCall<Bytes, Bytes> call, @Nullable Status refusal, Services services) {
         this.method = method;
         this.call = call;
         this.refusal = refusal;
         this.services = services;
+        this.stream = CallStream.ofStarting(call);
+        this.memory = method.admission().openResponse();
     }
 
     /** Returns the handler of the calls of an RPC. */
-    static ServerCallHandler<Bytes, ResponseParts> handler(
+    static ServerCallHandler<Bytes, Bytes> handler(
             UnaryRpc<?, ?> rpc, CallAdmission admission, Executor pool, CallLog log) {
         return new Method<>(
                 rpc, admission, rpc.name().equals(TXN) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE, pool, log);
@@ -108,7 +126,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         startNanos = method.log().now();
         CompletableFuture<A> future;
         try {
-            future = method.serve(services, message);
+            future = method.serve(services, message, memory);
         } catch (RuntimeException e) {
             accept(null, e);
             return;
@@ -141,17 +159,49 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     public void run() {
         Throwable problem = failure;
         if (problem != null || call.isCancelled()) {
-            maybeLog(0);
-            if (problem != null && !call.isCancelled()) {
-                call.close(Failures.statusOf(problem), new Metadata());
-            }
+            fail(problem);
             return;
         }
-        ResponseParts encoded = encode();
-        maybeLog(encoded.available());
-        response = null; // gRPC copies the encoded response; a large one should not be in memory three times
+        EncodedResponse encoded;
+        try {
+            encoded = encode();
+        } catch (EtcdException e) {
+            fail(e);
+            return;
+        }
+        int length = (int) encoded.lengthBytes();
+        maybeLog(length);
+        forgetResponse();
+        send(encoded, length);
+    }
+
+    private void fail(@Nullable Throwable problem) {
+        maybeLog(0);
+        forgetResponse();
+        memory.close();
+        if (problem != null && !call.isCancelled()) {
+            call.close(Failures.statusOf(problem), new Metadata());
+        }
+    }
+
+    /** The call lives until the client has read its response, and must not hold that twice. */
+    private void forgetResponse() {
+        response = null;
+        pending = null;
+    }
+
+    private void send(EncodedResponse encoded, int length) {
+        if (length > ResponseMemory.FREE_BYTES || !encoded.isResident()) {
+            timeout = stream.timeout(memory);
+            timeout.restart();
+            if (length > MemoryShare.SMALL_BYTES || !encoded.isResident()) {
+                pieces = new PieceWriter(call, stream, timeout, method.pool());
+                pieces.start(new OutgoingResponse(encoded, memory), length);
+                return;
+            }
+        }
         call.sendHeaders(new Metadata());
-        call.sendMessage(encoded);
+        call.sendMessage(encoded.next(length));
         call.close(Status.OK, new Metadata());
     }
 
@@ -162,12 +212,29 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     @SuppressWarnings("NullAway") // without a failure there is a response; RPCs with an empty one have null
-    private ResponseParts encode() {
-        return new ResponseParts(method.rpc().encoder().apply(response));
+    private EncodedResponse encode() {
+        return method.rpc().encode(response, memory);
+    }
+
+    /** Called when the response and the trailers are written to the socket. */
+    @Override
+    public void onComplete() {
+        release();
+    }
+
+    private void release() {
+        memory.close();
+        if (timeout != null) {
+            timeout.stop();
+        }
+        if (pieces != null) {
+            pieces.stop();
+        }
     }
 
     @Override
     public void onCancel() {
+        release();
         CompletableFuture<A> running = pending;
         if (running != null) {
             running.cancel(false);

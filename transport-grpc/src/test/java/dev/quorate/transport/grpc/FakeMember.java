@@ -104,6 +104,9 @@ final class FakeMember implements AutoCloseable, Health {
                     if (method.getReturnType() == MemoryBudget.class) {
                         return memory;
                     }
+                    if (method.getName().equals("within")) {
+                        return proxy;
+                    }
                     if (type == Services.class) {
                         if (arguments != null) {
                             callers.add((Caller) arguments[0]); // as and asStream

@@ -8,10 +8,13 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.AuthMessages;
 import dev.quorate.api.message.ClusterMessages;
 import dev.quorate.api.message.ElectionMessages;
+import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.message.KvMessages;
+import dev.quorate.api.message.KvResponseParts;
 import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.message.LockMessages;
 import dev.quorate.api.message.MaintenanceMessages;
@@ -66,32 +69,35 @@ public final class RpcTable {
     private static List<Rpc> kv() {
         return List.of(
                 new UnaryRpc<>(
-                        "etcdserverpb.KV/Range",
-                        true,
-                        KvMessages::range,
-                        RpcTable::range,
-                        ResponseMessages::encodeInParts),
+                        "etcdserverpb.KV/Range", true, KvMessages::range, RpcTable::range, KvResponseParts::encode),
                 new ServerStreamRpc(
                         "etcdserverpb.KV/RangeStream",
                         false,
-                        (services, request) -> services.kv()
+                        (services, request, memory) -> services.kv()
+                                .within(memory)
                                 .rangeStream(KvMessages.range(request))
                                 .thenApply(Chunks::new)),
-                unary(
+                new UnaryRpc<>(
                         "etcdserverpb.KV/Put",
+                        false,
                         KvMessages::put,
-                        (services, request) -> services.kv().put(request),
-                        ResponseMessages::write),
-                unary(
+                        (services, request, memory) ->
+                                services.kv().within(memory).put(request),
+                        KvResponseParts::encode),
+                new UnaryRpc<>(
                         "etcdserverpb.KV/DeleteRange",
+                        false,
                         KvMessages::deleteRange,
-                        (services, request) -> services.kv().deleteRange(request),
-                        ResponseMessages::write),
-                unary(
+                        (services, request, memory) ->
+                                services.kv().within(memory).deleteRange(request),
+                        KvResponseParts::encode),
+                new UnaryRpc<>(
                         "etcdserverpb.KV/Txn",
+                        false,
                         KvMessages::txn,
-                        (services, request) -> services.kv().txn(request),
-                        ResponseMessages::write),
+                        (services, request, memory) ->
+                                services.kv().within(memory).txn(request),
+                        KvResponseParts::encode),
                 unary(
                         "etcdserverpb.KV/Compact",
                         KvMessages::compaction,
@@ -164,7 +170,7 @@ public final class RpcTable {
                         "etcdserverpb.Maintenance/Status",
                         true,
                         RpcTable::emptyRequest,
-                        (services, request) -> services.maintenance().status(),
+                        (services, request, memory) -> services.maintenance().status(),
                         RpcTable.<StatusResponse>inOnePart(MaintenanceMessages::write)),
                 unary(
                         "etcdserverpb.Maintenance/Defragment",
@@ -181,7 +187,7 @@ public final class RpcTable {
                         MaintenanceMessages::hashKvRequest,
                         (services, request) -> services.maintenance().hashKv(request.revision()),
                         MaintenanceMessages::write),
-                new ServerStreamRpc("etcdserverpb.Maintenance/Snapshot", true, (services, request) -> {
+                new ServerStreamRpc("etcdserverpb.Maintenance/Snapshot", true, (services, request, memory) -> {
                     request.skipAll();
                     return services.maintenance().snapshot().thenApply(SnapshotChunks::new);
                 }),
@@ -341,22 +347,28 @@ public final class RpcTable {
             Function<ProtoReader, Q> decoder,
             BiFunction<Services, Q, CompletableFuture<A>> method,
             BiConsumer<ProtoWriter, A> encoder) {
-        return new UnaryRpc<>(name, false, decoder, method, inOnePart(encoder));
+        return new UnaryRpc<>(
+                name,
+                false,
+                decoder,
+                (services, request, memory) -> method.apply(services, request),
+                inOnePart(encoder));
     }
 
-    private static <A> Function<A, List<Bytes>> inOnePart(BiConsumer<ProtoWriter, A> encoder) {
+    private static <A> Function<A, EncodedResponse> inOnePart(BiConsumer<ProtoWriter, A> encoder) {
         return response -> {
             ProtoWriter writer = new ProtoWriter(RESPONSE_BYTES);
             encoder.accept(writer, response);
-            return List.of(writer.toBytes());
+            return EncodedResponse.of(writer.toBytes());
         };
     }
 
     /** A learner serves only serializable reads. */
-    private static CompletableFuture<RangeResponse> range(Services services, RangeRequest request) {
+    private static CompletableFuture<RangeResponse> range(
+            Services services, RangeRequest request, ResponseMemory memory) {
         return !request.serializable() && services.health().isLearner()
                 ? CompletableFuture.failedFuture(EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception())
-                : services.kv().range(request);
+                : services.kv().within(memory).range(request);
     }
 
     private static <A> CompletableFuture<A> withLeader(

@@ -3,8 +3,8 @@ package dev.quorate.wire.rpc;
 
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.ResponseMemory;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import org.apiguardian.api.API;
 
 /**
@@ -17,10 +17,19 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record ServerStreamRpc(
-        String name,
-        boolean servedByLearners,
-        BiFunction<Services, ProtoReader, CompletableFuture<ResponseStream>> method)
-        implements Rpc {
+        String name, boolean servedByLearners, UnaryRpc.Method<ProtoReader, ResponseStream> method) implements Rpc {
+    /**
+     * Decodes a request and calls the service.
+     *
+     * @param services services with the permissions of the caller
+     * @param request the encoded request
+     * @param memory account of the call
+     * @return the responses
+     */
+    public CompletableFuture<ResponseStream> call(Services services, ProtoReader request, ResponseMemory memory) {
+        return method.apply(services, request, memory);
+    }
+
     @Override
     public Kind kind() {
         return Kind.SERVER_STREAMING;

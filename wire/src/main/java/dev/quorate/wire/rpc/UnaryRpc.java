@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.wire.rpc;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
-import java.util.List;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.message.EncodedResponse;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 
@@ -20,16 +21,28 @@ import org.apiguardian.api.API;
  * @param servedByLearners whether a learner serves the RPC
  * @param decoder decodes a request
  * @param method calls the service
- * @param encoder encodes a response, as one or more consecutive parts. Parts may share memory with the response
+ * @param encoder encodes a response; the result may share memory with it
  */
 @API(status = API.Status.INTERNAL)
 public record UnaryRpc<Q, A>(
         String name,
         boolean servedByLearners,
         Function<ProtoReader, Q> decoder,
-        BiFunction<Services, Q, CompletableFuture<A>> method,
-        Function<A, List<Bytes>> encoder)
+        Method<Q, A> method,
+        Function<A, EncodedResponse> encoder)
         implements Rpc {
+    /**
+     * Method of a service.
+     *
+     * @param <Q> type of the request
+     * @param <A> type of the response
+     */
+    @FunctionalInterface
+    public interface Method<Q, A> {
+        /** Calls the service. A method whose response can be large passes the account of the call on. */
+        CompletableFuture<A> apply(Services services, Q request, ResponseMemory memory);
+    }
+
     @Override
     public Kind kind() {
         return Kind.UNARY;
@@ -40,27 +53,36 @@ public record UnaryRpc<Q, A>(
      *
      * @param services services with the permissions of the caller
      * @param request the encoded request
+     * @param memory account of the call
      * @return the response. Fails with {@link dev.quorate.api.error.EtcdException} for expected outcomes
      * @throws dev.quorate.api.bytes.MalformedProtoException if the request is malformed
      */
-    public CompletableFuture<A> call(Services services, ProtoReader request) {
-        return method.apply(services, decoder.apply(request));
+    public CompletableFuture<A> call(Services services, ProtoReader request, ResponseMemory memory) {
+        return method.apply(services, decoder.apply(request), memory);
     }
 
     /**
-     * Encodes a response in one array.
+     * Encodes a response, and counts it in the account of its call.
      *
      * @param response the response
-     * @return the encoded message
+     * @param memory account of the call
+     * @return the encoded message, whose length fits an {@code int}
+     * @throws EtcdException if the response cannot be sent
      */
-    public Bytes encode(A response) {
-        List<Bytes> parts = encoder.apply(response);
-        if (parts.size() == 1) {
-            return parts.get(0);
+    public EncodedResponse encode(A response, ResponseMemory memory) {
+        if (memory.isDropped()) {
+            throw ResponseMemory.droppedFailure();
         }
-        ProtoWriter writer =
-                new ProtoWriter(parts.stream().mapToInt(Bytes::length).reduce(0, Math::addExact));
-        parts.forEach(writer::rawBytes);
-        return writer.toBytes();
+        EncodedResponse encoded = encoder.apply(response);
+        if (encoded.lengthBytes() > Integer.MAX_VALUE) {
+            throw new EtcdException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "grpc: trying to send message larger than max (" + encoded.lengthBytes() + " vs. "
+                            + Integer.MAX_VALUE + ")");
+        }
+        if (encoded.residentBytes() > ResponseMemory.FREE_BYTES && !memory.tryCover(encoded.residentBytes())) {
+            throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+        }
+        return encoded;
     }
 }

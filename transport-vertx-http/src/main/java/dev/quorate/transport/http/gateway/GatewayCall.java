@@ -8,7 +8,10 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.ElectionMessages;
+import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
@@ -63,7 +66,7 @@ final class GatewayCall {
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
 
-    /** Longest request that is decoded, and longest response that is converted, in one step on the event loop. */
+    /** Longest request that is decoded in one step on the event loop. */
     private static final int SHORT_BYTES = 64 << 10;
 
     private static final int OK = 200;
@@ -75,17 +78,20 @@ final class GatewayCall {
     private final HttpRequest request;
     private final JsonValues values;
     private final RpcCounters counters;
+    private final ResponseMemory memory;
 
     /** Completes on the event loop when the caller is identified. Nothing is read before. */
     private final CompletableFuture<Void> identified = new CompletableFuture<>();
 
-    GatewayCall(Settings settings, GatewayMethod method, RpcCounters counters, HttpRequest request) {
+    GatewayCall(
+            Settings settings, GatewayMethod method, RpcCounters counters, HttpRequest request, MemoryShare responses) {
         this.settings = settings;
         this.method = method;
         this.request = request;
         this.values = new JsonValues(
                 request.body(), jsonBytesMax(settings.messageBytesMax()), settings.budget(), settings.loop());
         this.counters = counters;
+        this.memory = new ResponseMemory(responses);
     }
 
     /** Returns the limit for a request in JSON, which is longer than its message because of base64 and names. */
@@ -96,10 +102,13 @@ final class GatewayCall {
     /** Serves the request. */
     CompletableFuture<? extends Reply> serve() {
         request.disconnected().thenRunAsync(() -> values.fail(new CancellationException()), settings.loop());
+        request.disconnected().thenRun(memory::close);
         identify();
         if (method.rpc() instanceof UnaryRpc<?, ?> unary) {
-            return attempt(() -> unary(unary))
-                    .exceptionally(failure -> GatewayStatus.of(failure).page());
+            return attempt(() -> unary(unary)).exceptionally(failure -> {
+                memory.close();
+                return GatewayStatus.of(failure).page();
+            });
         } else if (method.rpc().equals(RpcTable.WATCH)) {
             return stream(() -> CompletableFuture.completedFuture(
                     new WatchResponses(streamServices().watches(), this::nextMessage, settings.loop())));
@@ -146,9 +155,8 @@ final class GatewayCall {
 
     private CompletableFuture<? extends Responses> open(Bytes message) {
         if (method.rpc() instanceof ServerStreamRpc stream) {
-            return stream.method()
-                    .apply(settings.services().as(caller()), new ProtoReader(message))
-                    .thenApply(source -> new ProducedResponses(source, settings.loop(), settings.pool()));
+            return stream.call(settings.services().as(caller()), new ProtoReader(message), memory)
+                    .thenApply(source -> new ProducedResponses(source, memory, settings.loop(), settings.pool()));
         } else if (method.rpc().equals(RpcTable.OBSERVE)) {
             Bytes name =
                     ElectionMessages.leaderRequest(new ProtoReader(message)).name();
@@ -227,23 +235,26 @@ final class GatewayCall {
     }
 
     /** Encodes the response and logs the call if it was slow. */
-    private <A> CompletableFuture<Bytes> logged(UnaryRpc<?, A> rpc, Bytes message, CompletableFuture<A> response) {
+    private <A> CompletableFuture<EncodedResponse> logged(
+            UnaryRpc<?, A> rpc, Bytes message, CompletableFuture<A> response) {
         CallStats stats = new CallStats(settings.monitoring());
         long startNanos = stats.now();
-        return response.thenApplyAsync(rpc::encode, settings.loop()).whenComplete((encoded, failure) -> {
-            boolean slow = stats.isSlow(startNanos);
-            if (slow || LOG.isDebugEnabled()) {
-                LoggingEventBuilder line = slow ? LOG.atWarn() : LOG.atDebug();
-                String remote = request.caller().address();
-                A result = failure == null ? response.join() : null;
-                int bytes = failure == null ? encoded.length() : 0;
-                Map<String, Object> values = stats.describe(rpc.name(), remote, startNanos, message, result, bytes);
-                for (Map.Entry<String, Object> value : values.entrySet()) {
-                    line = line.addKeyValue(value.getKey(), value.getValue());
-                }
-                line.log("request stats");
-            }
-        });
+        return response.thenApplyAsync(result -> rpc.encode(result, memory), settings.loop())
+                .whenComplete((encoded, failure) -> {
+                    boolean slow = stats.isSlow(startNanos);
+                    if (slow || LOG.isDebugEnabled()) {
+                        LoggingEventBuilder line = slow ? LOG.atWarn() : LOG.atDebug();
+                        String remote = request.caller().address();
+                        A result = failure == null ? response.join() : null;
+                        int bytes = failure == null ? (int) encoded.lengthBytes() : 0;
+                        Map<String, Object> values =
+                                stats.describe(rpc.name(), remote, startNanos, message, result, bytes);
+                        for (Map.Entry<String, Object> value : values.entrySet()) {
+                            line = line.addKeyValue(value.getKey(), value.getValue());
+                        }
+                        line.log("request stats");
+                    }
+                });
     }
 
     private long timeoutNanos() {
@@ -270,8 +281,9 @@ final class GatewayCall {
         admit();
         Services services = settings.services().as(caller());
         CompletableFuture<A> response = message.length() <= SHORT_BYTES
-                ? rpc.call(services, new ProtoReader(message))
-                : CompletableFuture.supplyAsync(() -> rpc.call(services, new ProtoReader(message)), settings.pool())
+                ? rpc.call(services, new ProtoReader(message), memory)
+                : CompletableFuture.supplyAsync(
+                                () -> rpc.call(services, new ProtoReader(message), memory), settings.pool())
                         .thenCompose(Function.identity());
         request.disconnected().thenRun(() -> response.cancel(false));
         if (timeoutNanos == Long.MAX_VALUE) {
@@ -309,10 +321,15 @@ final class GatewayCall {
         }
     }
 
-    private Reply reply(Bytes message) {
-        if (message.length() > SHORT_BYTES) {
-            return new ReplyStream(OK, successHeaders(), new LongMessage(method.response(), message));
+    private Reply reply(EncodedResponse encoded) {
+        if (encoded.lengthBytes() > ResponseMemory.FREE_BYTES || !encoded.isResident()) {
+            return new ReplyStream(
+                    OK,
+                    successHeaders(),
+                    new LongMessage(method.response(), encoded, memory, settings.loop(), settings.pool()));
         }
+        memory.close();
+        Bytes message = encoded.next(ResponseMemory.FREE_BYTES);
         JsonText text = new JsonText(2 * message.length() + 128);
         JsonMessage.write(method.response(), new ProtoReader(message), text);
         return new Page(OK, successHeaders(), text.take());

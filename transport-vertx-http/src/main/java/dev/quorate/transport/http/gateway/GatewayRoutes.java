@@ -4,6 +4,8 @@ package dev.quorate.transport.http.gateway;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.transport.http.route.Handler;
@@ -26,6 +28,7 @@ public final class GatewayRoutes implements RouteSet {
 
     private final Map<String, GatewayMethod> methods = GatewayMethod.byPath();
     private final GatewayCall.Settings settings;
+    private final MemoryShare responses;
     private final boolean certificateUsers;
     private final Metrics metrics;
     private final Map<GatewayMethod, RpcCounters> counters = new HashMap<>();
@@ -56,6 +59,7 @@ public final class GatewayRoutes implements RouteSet {
             Executor loop,
             Executor pool,
             RequestBudget budget) {
+        this.responses = services.memory().share(MemoryBudget.Use.RESPONSES);
         this.settings = new GatewayCall.Settings(
                 services,
                 settings.messageBytesMax(),
@@ -106,7 +110,7 @@ public final class GatewayRoutes implements RouteSet {
             return refuse(StatusCode.UNIMPLEMENTED, "Method Not Allowed");
         }
         RpcCounters calls = counters.computeIfAbsent(method, first -> countersOf(method));
-        return new GatewayCall(settings, method, calls, request).serve();
+        return new GatewayCall(settings, method, calls, request, responses).serve();
     }
 
     private RpcCounters countersOf(GatewayMethod method) {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonMessage {
     private final Descriptor type;
-    private final ProtoReader fields;
     private final JsonText text;
     private @Nullable FieldDescriptor openArray;
     private boolean empty = true;
@@ -26,47 +25,46 @@ final class JsonMessage {
      * Creates a converter and writes the opening bracket.
      *
      * @param type type of the message
-     * @param fields the encoded message
      * @param text receives the JSON
      */
-    JsonMessage(Descriptor type, ProtoReader fields, JsonText text) {
+    JsonMessage(Descriptor type, JsonText text) {
         this.type = type;
-        this.fields = fields;
         this.text = text;
         text.raw("{");
     }
 
     /** Converts the whole message. */
     static void write(Descriptor type, ProtoReader fields, JsonText text) {
-        JsonMessage message = new JsonMessage(type, fields, text);
-        while (message.writeNext()) {
-            // writeNext does the work
+        JsonMessage message = new JsonMessage(type, text);
+        while (fields.next()) {
+            message.writeField(fields);
         }
+        message.end();
     }
 
-    /**
-     * Writes the next field.
-     *
-     * @return false if the message has ended and its closing bracket is written
-     */
-    boolean writeNext() {
-        if (!fields.next()) {
-            closeArray();
-            text.raw("}");
-            return false;
-        }
+    Descriptor type() {
+        return type;
+    }
+
+    /** Writes the closing bracket. */
+    void end() {
+        closeArray();
+        text.raw("}");
+    }
+
+    /** Writes the field at which a reader stands. */
+    void writeField(ProtoReader fields) {
         FieldDescriptor field = type.findFieldByNumber(fields.field());
         if (field == null) {
             fields.skip();
         } else if (field.isRepeated()) {
-            element(field);
+            element(field, fields);
         } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             name(field);
             write(field.getMessageType(), fields.message(), text);
         } else {
-            scalar(field);
+            scalar(field, fields);
         }
-        return true;
     }
 
     private void closeArray() {
@@ -82,14 +80,21 @@ final class JsonMessage {
         empty = false;
     }
 
-    private void element(FieldDescriptor field) {
-        if (field.equals(openArray)) {
+    /** Writes what precedes a value of a field. */
+    void begin(FieldDescriptor field) {
+        if (!field.isRepeated()) {
+            name(field);
+        } else if (field.equals(openArray)) {
             text.raw(",");
         } else {
             name(field);
             text.raw("[");
             openArray = field;
         }
+    }
+
+    private void element(FieldDescriptor field, ProtoReader fields) {
+        begin(field);
         switch (field.getType()) {
             case MESSAGE -> write(field.getMessageType(), fields.message(), text);
             case STRING -> text.string(fields.bytes());
@@ -98,7 +103,7 @@ final class JsonMessage {
         }
     }
 
-    private void scalar(FieldDescriptor field) {
+    private void scalar(FieldDescriptor field, ProtoReader fields) {
         if (fields.isBytes()) {
             var content = fields.bytes();
             if (!content.isEmpty()) {

@@ -42,11 +42,14 @@ final class JsonText {
 
     /** Writes a string in base64. */
     JsonText base64(Bytes content) {
+        return raw("\"").base64Part(content).raw("\"");
+    }
+
+    /** Writes a part of a string in base64. The length of each part but the last must be a multiple of three. */
+    JsonText base64Part(Bytes content) {
         ByteBuffer source = ByteBuffer.wrap(content.sharedArray(), content.sharedOffset(), content.length());
         ByteBuffer encoded = Base64.getEncoder().encode(source);
-        out.write('"');
         out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
-        out.write('"');
         return this;
     }
 

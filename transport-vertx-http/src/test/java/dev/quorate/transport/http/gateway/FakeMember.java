@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.AuthStatusResponse;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.PutResponse;
@@ -67,6 +68,8 @@ final class FakeMember implements Watches, WatchStream {
                         as,
                         "kv",
                         none -> kv,
+                        "memory",
+                        none -> MemoryBudget.ofJvm(),
                         "health",
                         none -> health,
                         "auth",
@@ -82,8 +85,10 @@ final class FakeMember implements Watches, WatchStream {
         return port.cast(Proxy.newProxyInstance(
                 port.getClassLoader(),
                 new Class<?>[] {port},
-                (proxy, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()))
-                        .apply(arguments == null ? new Object[0] : arguments)));
+                (proxy, method, arguments) -> method.getName().equals("within")
+                        ? proxy
+                        : Objects.requireNonNull(methods.get(method.getName()))
+                                .apply(arguments == null ? new Object[0] : arguments)));
     }
 
     /** Makes a response available. */

@@ -9,6 +9,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.wire.etcdserverpb.AlarmMember;
 import dev.quorate.wire.etcdserverpb.AlarmResponse;
 import dev.quorate.wire.etcdserverpb.AlarmType;
@@ -16,6 +19,8 @@ import dev.quorate.wire.etcdserverpb.HashKVResponse;
 import dev.quorate.wire.etcdserverpb.MemberListResponse;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
 import dev.quorate.wire.etcdserverpb.ResponseHeader;
+import dev.quorate.wire.etcdserverpb.ResponseOp;
+import dev.quorate.wire.etcdserverpb.TxnResponse;
 import dev.quorate.wire.mvccpb.KeyValue;
 import java.util.HashSet;
 import java.util.List;
@@ -84,7 +89,11 @@ class JsonMessageTest {
             response.addKvs(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("key " + i)));
         }
         LongMessage body = new LongMessage(
-                RangeResponse.getDescriptor(), Bytes.wrap(response.build().toByteArray()));
+                RangeResponse.getDescriptor(),
+                EncodedResponse.of(Bytes.wrap(response.build().toByteArray())),
+                new ResponseMemory(new MemoryShare(1 << 20)),
+                Runnable::run,
+                Runnable::run);
         StringBuilder text = new StringBuilder();
         int pieces = 0;
         for (Bytes piece = body.next().join();
@@ -94,6 +103,32 @@ class JsonMessageTest {
             pieces++;
         }
         assertThat(text).hasToString(json(response.build()));
+        body.close();
         assertThat(pieces).isGreaterThan(2);
+    }
+
+    @Test
+    void convertsPiecesThatEndAnywhere() {
+        RangeResponse.Builder range = RangeResponse.newBuilder().setCount(1L << 40);
+        for (int length : new int[] {0, 1, 3071, 3072, 3073, 3074, 10_000}) {
+            ByteString content =
+                    ByteString.copyFromUtf8("abcdefg".repeat(length).substring(0, length));
+            range.addKvs(KeyValue.newBuilder().setKey(content).setVersion(300).setValue(content));
+        }
+        ResponseOp op = ResponseOp.newBuilder().setResponseRange(range).build();
+        TxnResponse response =
+                TxnResponse.newBuilder().addResponses(op).addResponses(op).build();
+        for (int pieceBytes : new int[] {1, 2, 7, 4096, 1 << 20}) {
+            EncodedResponse encoded = EncodedResponse.of(Bytes.wrap(response.toByteArray()));
+            JsonText text = new JsonText(16);
+            JsonPieces json = new JsonPieces(TxnResponse.getDescriptor(), encoded.lengthBytes(), text);
+            while (!encoded.isRead()) {
+                json.add(encoded.next(pieceBytes));
+                while (json.step()) {
+                    // step does the work
+                }
+            }
+            assertThat(text.take().toUtf8()).isEqualTo(json(response));
+        }
     }
 }

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.grpc;
+
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.wire.rpc.ReaderTimeout;
+import io.grpc.Attributes;
+import io.grpc.ServerCall;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The HTTP/2 stream of a call, for two things that gRPC does not offer: writing a part of a message, and discarding
+ * unsent messages. Confined to the event loop of the connection.
+ */
+record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
+    private static final Attributes.Key<CallStream> CONNECTION = Attributes.Key.create("dev.quorate.connection");
+
+    /** Adds the connection to the event by which grpc-netty starts it; returns other events as they are. */
+    static Object attach(Channel channel, Http2ConnectionHandler http2, Object event) {
+        if (!(event instanceof ProtocolNegotiationEvent start)) {
+            return event;
+        }
+        return InternalProtocolNegotiationEvent.withAttributes(
+                start,
+                InternalProtocolNegotiationEvent.getAttributes(start).toBuilder()
+                        .set(CONNECTION, new CallStream(channel, http2, 0))
+                        .build());
+    }
+
+    /** Returns the stream of a call that is being started. gRPC starts it while it reads the headers of the stream. */
+    static CallStream ofStarting(ServerCall<?, ?> call) {
+        CallStream connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION));
+        int id = connection.http2.connection().remote().lastStreamCreated();
+        return new CallStream(connection.channel, connection.http2, id);
+    }
+
+    /** Returns a timeout that resets this stream. */
+    ReaderTimeout timeout(ResponseMemory memory) {
+        return new ReaderTimeout(memory, task -> channel.eventLoop().schedule(task, 1, TimeUnit.SECONDS), this::reset);
+    }
+
+    /** Queues DATA frames. The future completes when they are written to the socket. */
+    ChannelFuture write(ByteBuf data) {
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        if (context == null || http2.connection().stream(id) == null) {
+            data.release();
+            return channel.newFailedFuture(new ClosedChannelException());
+        }
+        return http2.encoder().writeData(context, id, data, 0, false, context.newPromise());
+    }
+
+    /** Cancels the call and discards its unsent frames. Clients report {@code RESOURCE_EXHAUSTED}. */
+    private void reset() {
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        Http2Stream stream = http2.connection().stream(id);
+        if (context == null || stream == null) {
+            return;
+        }
+        http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+        try {
+            http2.decoder().frameListener().onRstStreamRead(context, id, Http2Error.CANCEL.code()); // informs gRPC
+        } catch (Http2Exception e) {
+            http2.onError(context, false, e);
+        }
+        stream.close(); // otherwise it would keep its frames until the reset is sent
+        channel.flush();
+    }
+}
