@@ -3,6 +3,7 @@ package dev.quorate.dist.blackbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.dist.ControlGroup;
 import dev.quorate.dist.ServerProcess;
 import dev.quorate.dist.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -11,11 +12,12 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,24 +33,12 @@ class SmallMemoryIT {
     @TempDir
     Path work;
 
-    private Path group;
+    private @Nullable ControlGroup group;
 
-    /** Creates a control group, version 1 or 2. Requires root. */
     @BeforeEach
-    void limitMemory() throws IOException {
-        boolean version1 = Files.isDirectory(Path.of("/sys/fs/cgroup/memory"));
-        String own = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
-                .filter(line -> line.contains(version1 ? ":memory:" : "0::"))
-                .map(line -> line.substring(line.lastIndexOf(':') + 2))
-                .findFirst()
-                .orElse("");
-        Path root = Path.of(version1 ? "/sys/fs/cgroup/memory" : "/sys/fs/cgroup");
-        group = root.resolve(version1 ? own : "")
-                .resolve("quorate-" + ProcessHandle.current().pid());
+    void limitMemory() {
         try {
-            Files.createDirectory(group);
-            Files.writeString(
-                    group.resolve(version1 ? "memory.limit_in_bytes" : "memory.max"), String.valueOf(LIMIT_BYTES));
+            group = new ControlGroup(LIMIT_BYTES);
         } catch (IOException e) {
             Assumptions.abort("cannot create a control group: " + e);
         }
@@ -56,23 +46,22 @@ class SmallMemoryIT {
 
     @AfterEach
     void removeGroup() throws IOException {
-        Files.deleteIfExists(group);
+        if (group != null) {
+            group.close();
+        }
     }
 
     @Test
     void survivesManyWritesInSmallMemory() throws Exception {
         int port = FreePort.next();
         String url = "http://127.0.0.1:" + port;
-        ProcessBuilder command = new ProcessBuilder(
-                "sh",
-                "-c",
-                "echo $$ > " + group.resolve("cgroup.procs") + "; exec \"$@\"",
-                "sh",
-                TestPrograms.quorate().toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
+        ProcessBuilder command = new ProcessBuilder(Objects.requireNonNull(group)
+                .run(List.of(
+                        TestPrograms.quorate().toString(),
+                        "--data-dir=" + work.resolve("data"),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=http://127.0.0.1:" + FreePort.next())));
         command.environment().remove("QUORATE_JAVA_OPTS"); // the memory of the optimizing compiler counts, too
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
             try (Client client = Client.builder().endpoints(url).build()) {
