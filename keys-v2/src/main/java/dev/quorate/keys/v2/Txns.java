@@ -49,8 +49,12 @@ final class Txns {
             NodePath path, Surroundings above, List<? extends RequestOp> replace, List<? extends RequestOp> create) {
         TxnRequest creation = when(
                 List.of(missing(path.marker()), empty(path.filesBelow())), concat(above.parents(), create), List.of());
+        // The directories above have no marker if a v3 client has stored the file.
+        List<RequestOp> replacement = concat(replace, above.parents());
         return when(
-                above.conditions(), List.of(when(List.of(exists(path.file())), replace, List.of(creation))), List.of());
+                above.conditions(),
+                List.of(when(List.of(exists(path.file())), replacement, List.of(creation))),
+                List.of());
     }
 
     static PutRequest put(Bytes key, Bytes value, long lease) {

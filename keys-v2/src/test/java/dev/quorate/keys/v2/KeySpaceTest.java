@@ -270,6 +270,16 @@ class KeySpaceTest {
     }
 
     @Test
+    void keepsTheDirectoriesAboveWhenADirectoryReplacesAKeyOfV3() {
+        put("/a/b/c", "");
+        keys.set("/a/b/c", directory(null)).join();
+
+        assertThat(get("/a/b").directory()).isTrue();
+        keys.delete("/a", true, true).join();
+        assertFails(keys.get("/a/b/c", false, false), KeyError.KEY_NOT_FOUND);
+    }
+
+    @Test
     void completesAnExpiryThatPrecedesTheStart() {
         long expiry = expireDirectoryWithLongerLivedNodes();
         keys.set("/svc/web/new", withTtl("", 500)).join();
