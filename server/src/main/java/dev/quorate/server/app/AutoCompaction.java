@@ -4,6 +4,7 @@ package dev.quorate.server.app;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.text.FailureText;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -119,7 +120,7 @@ final class AutoCompaction {
             LOG.atWarn()
                     .addKeyValue("revision", target)
                     .addKeyValue("retry-interval", TimeUnit.NANOSECONDS.toSeconds(intervalNanos()) + "s")
-                    .addKeyValue("error", EtcdException.causeOf(failure).getMessage())
+                    .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                     .log("failed auto " + mode() + " compaction");
         }
     }

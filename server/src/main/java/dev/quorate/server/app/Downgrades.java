@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.schema.Command;
@@ -51,8 +52,7 @@ final class Downgrades {
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         LOG.atWarn()
-                                .addKeyValue(
-                                        "error", EtcdException.causeOf(failure).getMessage())
+                                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                                 .log("reject downgrade request");
                     }
                 });
@@ -68,8 +68,7 @@ final class Downgrades {
                 .handle((done, failure) -> {
                     if (failure != null) {
                         LOG.atWarn()
-                                .addKeyValue(
-                                        "error", EtcdException.causeOf(failure).getMessage())
+                                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                                 .log("failed to cancel downgrade");
                     }
                     return response();

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import java.util.List;
@@ -98,7 +99,7 @@ final class LeaderTransfers {
         return moved.exceptionally(failure -> {
             LOG.atWarn()
                     .addKeyValue("local-member-id", Long.toHexString(memberId))
-                    .addKeyValue("error", EtcdException.causeOf(failure).getMessage())
+                    .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                     .log("leadership transfer failed");
             return null;
         });

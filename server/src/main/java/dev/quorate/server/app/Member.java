@@ -9,6 +9,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusListener;
 import dev.quorate.raft.spi.ConsensusStatus;
@@ -409,7 +410,7 @@ public final class Member {
                     }
                     LOG.atWarn()
                             .addKeyValue("local-member-id", Long.toHexString(settings.memberId()))
-                            .addKeyValue("error", EtcdException.causeOf(failure).getMessage())
+                            .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                             .log("failed to publish local member to cluster through raft");
                     return set.delays.afterMillis(100).thenCompose(later -> publish());
                 })

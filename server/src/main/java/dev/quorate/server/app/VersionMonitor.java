@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.membership.VersionDecision;
@@ -75,7 +76,7 @@ final class VersionMonitor {
                 faults.fail(EtcdException.causeOf(failure));
             } else if (failure != null && !proposals.isStopped()) {
                 LOG.atWarn()
-                        .addKeyValue("error", EtcdException.causeOf(failure).getMessage())
+                        .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                         .log("failed to update cluster version");
             }
             return null;
@@ -100,7 +101,7 @@ final class VersionMonitor {
                 .exceptionally(failure -> {
                     LOG.atWarn()
                             .addKeyValue("remote-member-id", Long.toHexString(member.id()))
-                            .addKeyValue("error", EtcdException.causeOf(failure).getMessage())
+                            .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
                             .log("failed to get version");
                     return "";
                 });

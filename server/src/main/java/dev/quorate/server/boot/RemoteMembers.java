@@ -182,7 +182,7 @@ final class RemoteMembers {
             LOG.atInfo()
                     .addKeyValue("address", url)
                     .addKeyValue("asked-for", name)
-                    .addKeyValue("error", String.valueOf(e.getCause()))
+                    .addKeyValue("error", FailureText.of(EtcdException.causeOf(e)))
                     .log("failed to reach the peer URL");
             return Optional.empty();
         }
