@@ -221,6 +221,7 @@ class ArchitectureTest {
                                 SLF4J,
                                 "dev.quorate.transport.http.gateway",
                                 "dev.quorate.transport.http.route",
+                                "dev.quorate.transport.http.socket",
                                 "dev.quorate.transport.http.status",
                                 "dev.quorate.transport.http.tls",
                                 "dev.quorate.transport.http.v2",
@@ -229,6 +230,7 @@ class ArchitectureTest {
                                 "io.prometheus..",
                                 "com.sun.management"),
                         10),
+                new Line(List.of("dev.quorate.transport.http.socket"), List.of("io.vertx..", "io.netty.."), 1),
                 new Line(List.of("dev.quorate.transport.http.route"), List.of(API), 10),
                 new Line(
                         List.of("dev.quorate.transport.http.gateway"),
@@ -259,6 +261,7 @@ class ArchitectureTest {
                                 SPI,
                                 SLF4J,
                                 PLATFORM,
+                                "dev.quorate.transport.http.socket",
                                 "dev.quorate.transport.http.tls",
                                 "dev.quorate.transport.peer",
                                 "io.vertx..",

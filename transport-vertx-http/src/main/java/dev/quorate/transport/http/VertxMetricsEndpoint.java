@@ -10,13 +10,12 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.transport.http.route.Router;
+import dev.quorate.transport.http.socket.SocketTransport;
 import dev.quorate.transport.http.status.ProxyRoutes;
 import dev.quorate.transport.http.status.StatusRoutes;
 import dev.quorate.transport.http.tls.TlsOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
@@ -51,15 +50,12 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 services instanceof ProxyServices proxy
                         ? new ProxyRoutes(proxy, shown, shown::text)
                         : StatusRoutes.ofMetricsPort(services, shown, shown::text)));
-        Vertx vertx = Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(1)
-                .setWorkerPoolSize(1)
-                .setInternalBlockingPoolSize(2)
-                .setPreferNativeTransport(true)
-                .setFileSystemOptions(new FileSystemOptions()
-                        .setClassPathResolvingEnabled(false)
-                        .setFileCachingEnabled(false)));
-        AutoCloseable running = () -> await(vertx.close(), STOP_SECONDS_MAX, "cannot close the metrics ports");
+        SocketTransport sockets = new SocketTransport();
+        Vertx vertx = sockets.start(2);
+        AutoCloseable running = () -> await(
+                Future.fromCompletionStage(sockets.closePorts()).compose(closed -> vertx.close()),
+                STOP_SECONDS_MAX,
+                "cannot close the metrics ports");
         HttpExchange.Settings settings = new HttpExchange.Settings(
                 vertx, router, AccessRules.OF_METRICS_PORT, false, VertxMetricsEndpoint::connectionAt);
         try {

@@ -137,7 +137,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
         boolean onEventLoop =
                 Vertx.currentContext() != null && Vertx.currentContext().owner() == network.vertx();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        network.execute(() -> Future.join(
+        network.closePorts(() -> Future.join(
                         servers.stream().map(HttpServer::close).toList())
                 .onComplete(closed -> {
                     stopPeers(incoming);

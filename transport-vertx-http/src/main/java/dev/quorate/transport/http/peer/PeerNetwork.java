@@ -5,14 +5,13 @@ import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
+import dev.quorate.transport.http.socket.SocketTransport;
 import dev.quorate.transport.http.tls.TlsOptions;
 import dev.quorate.transport.peer.Nanos;
 import io.netty.util.NetUtil;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientConfig;
 import io.vertx.core.http.HttpClientOptions;
@@ -53,6 +52,7 @@ final class PeerNetwork {
 
     private static final long REFUSAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final SocketTransport transport = new SocketTransport();
     private final Vertx vertx;
     private final Context loop;
     private final @Nullable PeerTls tls;
@@ -87,14 +87,7 @@ final class PeerNetwork {
         this.names = names;
         this.tls = tls;
         this.sockets = sockets;
-        vertx = Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(1)
-                .setWorkerPoolSize(1)
-                .setInternalBlockingPoolSize(HANDSHAKES_MAX)
-                .setPreferNativeTransport(true)
-                .setFileSystemOptions(new FileSystemOptions()
-                        .setClassPathResolvingEnabled(false)
-                        .setFileCachingEnabled(false)));
+        vertx = transport.start(HANDSHAKES_MAX);
         vertx.exceptionHandler(failed::accept);
         loop = vertx.getOrCreateContext();
         dialTimeoutMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(dialTimeoutNanos));
@@ -240,6 +233,11 @@ final class PeerNetwork {
         return url.isUnix()
                 ? SocketAddress.domainSocketAddress(url.host())
                 : SocketAddress.inetSocketAddress(url.port(), url.host());
+    }
+
+    /** Stops accepting connections, and then runs a task on the event loop. */
+    void closePorts(Runnable then) {
+        var unused = transport.closePorts().thenRun(() -> execute(then));
     }
 
     /**
