@@ -52,7 +52,7 @@ public final class KeySpace {
         this.leases = new NodeLeases(caller.leases(), state.wallMillis(), state.leaseCounter);
         this.state = state;
         this.permissions = new Permissions(caller);
-        this.memory = new ListingMemory(state.listedBytes, state.listedBytesMax);
+        this.memory = new ListingMemory(state.listings);
     }
 
     /** Deletes the nodes with a TTL of their own when their directory expires. Called once for each member. */

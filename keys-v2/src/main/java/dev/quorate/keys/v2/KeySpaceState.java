@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.memory.MemoryShare;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -9,14 +10,10 @@ import org.apiguardian.api.API;
 /** Counters and clock that all {@link KeySpace} objects of a member share. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class KeySpaceState {
-    /** Fraction of the heap that all listings may take. */
-    private static final int HEAP_PART = 8;
-
     private final LongSupplier wallMillis;
     /** Memory of the listings that are being read or sent. */
-    final AtomicLong listedBytes = new AtomicLong();
+    final MemoryShare listings;
 
-    final long listedBytesMax;
     final AtomicInteger leaseCounter = new AtomicInteger();
 
     /** Number of pending {@link CreateInOrder} requests, each of which will take a revision. */
@@ -32,14 +29,11 @@ public final class KeySpaceState {
      * Creates the state.
      *
      * @param wallMillis returns the time in milliseconds since 1970-01-01 UTC
+     * @param listings share for responses
      */
-    public KeySpaceState(LongSupplier wallMillis) {
-        this(wallMillis, Runtime.getRuntime().maxMemory() / HEAP_PART);
-    }
-
-    KeySpaceState(LongSupplier wallMillis, long listedBytesMax) {
+    public KeySpaceState(LongSupplier wallMillis, MemoryShare listings) {
         this.wallMillis = wallMillis;
-        this.listedBytesMax = listedBytesMax;
+        this.listings = listings;
     }
 
     /**

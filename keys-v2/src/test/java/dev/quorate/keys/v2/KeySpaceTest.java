@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Delegate;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
@@ -36,7 +37,7 @@ class KeySpaceTest {
     private final EmbeddedMember member = EmbeddedMember.inMemory().start();
     private final AtomicLong clock = new AtomicLong(1_700_000_000_000L);
     private final Delegate store = ((Delegate.Source) member.services()).delegateOf(Caller.TRUSTED);
-    private final KeySpace keys = new KeySpace(store, new KeySpaceState(clock::get));
+    private final KeySpace keys = new KeySpace(store, new KeySpaceState(clock::get, new MemoryShare(1 << 30)));
 
     @AfterEach
     void stop() {
@@ -444,7 +445,7 @@ class KeySpaceTest {
 
     @Test
     void sharesOneLimitBetweenListings() {
-        KeySpaceState state = new KeySpaceState(clock::get, 1_000_000);
+        KeySpaceState state = new KeySpaceState(clock::get, new MemoryShare(1_000_000));
         put("/a/x", "x".repeat(600_000));
         put("/b/x", "x".repeat(600_000));
         KeySpace first = new KeySpace(store, state);

@@ -8,6 +8,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Delegate;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
@@ -49,7 +50,7 @@ class PermissionModelTest {
     private static final Pattern SECRET = Pattern.compile("secret<([^>]*)>");
 
     private final EmbeddedMember member = EmbeddedMember.inMemory().start();
-    private final KeySpaceState state = new KeySpaceState(() -> 1_700_000_000_000L);
+    private final KeySpaceState state = new KeySpaceState(() -> 1_700_000_000_000L, new MemoryShare(1 << 30));
     private final Random random = new Random(SEED);
     private int changes;
     private int shown;

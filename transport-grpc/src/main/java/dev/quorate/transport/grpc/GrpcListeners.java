@@ -278,7 +278,8 @@ final class GrpcListeners implements ApiTransport.Running {
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(loops)
                 .withOption(ChannelOption.SO_BACKLOG, 4096)
-                .withChildOption(ChannelOption.ALLOCATOR, PortBuffers.INSTANCE);
+                .withChildOption(ChannelOption.ALLOCATOR, PortBuffers.INSTANCE)
+                .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, PortBuffers.READS);
         if (url.isUnix()) {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, but invalid for Unix sockets
         } else {

@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 
 /**
  * Allocates the buffers of client connections. gRPC copies a whole message into buffers before it sends the first byte.
@@ -14,6 +16,10 @@ import io.netty.buffer.Unpooled;
  */
 final class PortBuffers extends PooledByteBufAllocator {
     static final PortBuffers INSTANCE = new PortBuffers();
+
+    /** Sizes of reads. They are short, because a connection that has to wait keeps its last one. */
+    static final RecvByteBufAllocator READS =
+            new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(16);
 
     /** Size of the buffers that gRPC requests for messages of at least this size. */
     private static final int PIECE_BYTES = 1 << 20;

@@ -186,6 +186,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
 
     /** The call lives until the client has read its response, and must not hold that twice. */
     private void forgetResponse() {
+        request = Bytes.EMPTY;
         response = null;
         pending = null;
     }

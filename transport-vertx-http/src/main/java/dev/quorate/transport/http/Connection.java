@@ -2,11 +2,29 @@
 package dev.quorate.transport.http;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.transport.http.route.RequestRoom;
+import io.vertx.core.Context;
+import java.util.function.IntConsumer;
 
 /**
  * Connection of a client.
  *
  * @param caller the client, without a token
  * @param secure whether the connection is encrypted
+ * @param memory counts its requests
+ * @param calls called with 1 when a request starts, and with -1 when it ends
  */
-record Connection(Caller caller, boolean secure) {}
+record Connection(Caller caller, boolean secure, MemoryBudget memory, IntConsumer calls) {
+    private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 2);
+
+    /** Creates a connection of a port that has limits of its own. */
+    Connection(Caller caller, boolean secure) {
+        this(caller, secure, UNLIMITED, change -> {});
+    }
+
+    /** Returns an empty room for a part of a request. */
+    RequestRoom room(Context loop, Runnable onDisplaced) {
+        return new RequestRoom(memory.requests(), task -> loop.runOnContext(now -> task.run()), onDisplaced);
+    }
+}

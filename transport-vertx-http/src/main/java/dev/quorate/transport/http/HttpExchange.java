@@ -64,6 +64,7 @@ final class HttpExchange {
     private final Context loop;
     private final RequestBody requestBody;
     private final Connection connection;
+    private final ExchangeMemory memory;
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
     /** Origin whose pages may read the response; null for none. */
@@ -77,7 +78,8 @@ final class HttpExchange {
         this.request = request;
         this.response = request.response();
         this.loop = settings.vertx().getOrCreateContext();
-        this.requestBody = new RequestBody(request, loop);
+        this.requestBody = new RequestBody(request, loop, connection);
+        this.memory = new ExchangeMemory(request, connection, loop);
         this.connection = connection;
     }
 
@@ -87,6 +89,7 @@ final class HttpExchange {
         if (settings.webSockets()
                 && WebSocketExchange.accepts(request, target(request))
                 && refusal(settings, request, connection) == null) {
+            connection.calls().accept(1); // until the connection is closed
             WebSocketExchange.open(settings, request, target(request), connection.caller());
         } else {
             HttpExchange exchange = new HttpExchange(settings, request, connection);
@@ -100,6 +103,10 @@ final class HttpExchange {
     }
 
     private void serve() {
+        if (!memory.open()) {
+            write(ExchangeMemory.NO_ROOM);
+            return;
+        }
         String hostError = hostError();
         if (hostError != null) {
             write(Page.badRequest("400 Bad Request" + hostError));
@@ -150,6 +157,10 @@ final class HttpExchange {
             if (reply instanceof ReplyStream stream) {
                 stream.body().close();
             }
+            release();
+        } else if (reply instanceof ReplyStream stream && !memory.becomeStream()) {
+            stream.body().close();
+            write(ExchangeMemory.NO_ROOM);
         } else if (reply instanceof ReplyStream stream) {
             write(stream);
         } else if (reply instanceof Page page) {
@@ -192,7 +203,7 @@ final class HttpExchange {
         } else {
             response.end(Buffer.buffer(page.body().toArray()));
         }
-        requestBody.close();
+        release();
     }
 
     private void writeHeaders(Reply reply, boolean last) {
@@ -254,7 +265,7 @@ final class HttpExchange {
             streamed = null;
             body.close();
             response.end();
-            requestBody.close();
+            release();
         } else {
             response.write(Buffer.buffer(piece.toArray()));
             pull(body);
@@ -270,5 +281,11 @@ final class HttpExchange {
         if (!response.ended()) {
             disconnected.complete(null);
         }
+        release();
+    }
+
+    private void release() {
+        requestBody.close();
+        memory.close();
     }
 }

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http;
 
+import dev.quorate.api.memory.RequestMemory;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +26,18 @@ import org.jspecify.annotations.Nullable;
 final class LocalFlowControl extends ChannelDuplexHandler {
     private static final int UNREAD_BYTES_MAX = 128 << 10;
 
+    private static final int UNREAD_REQUEST_BYTES_MAX = 8 << 10;
+
     /** Index of the user-defined writability flag of this class. */
     private static final int WRITABILITY_FLAG = 1;
 
     private final Channel channel;
     private final AtomicLong unreadBytes;
     private final LocalFlowControl peer;
+    private int unreadBytesMax = UNREAD_BYTES_MAX;
+
+    /** Counts and acknowledges the bytes that the channel of the relay writes; null for the channel of Vert.x. */
+    private @Nullable Inflow inflow;
 
     /**
      * Deferred close of the channel; null unless a close waits for the peer. Written on the event loop of the channel.
@@ -46,16 +57,25 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     }
 
     /** Adds flow control in both directions. Called before the channels are connected. */
-    static void install(Channel server, Channel client) {
+    static void install(Channel server, Channel client, RequestMemory memory, boolean http1) {
         LocalFlowControl handler = new LocalFlowControl(server, client);
-        server.pipeline().addFirst(handler);
+        Inflow inflow = new Inflow(server, memory, http1, handler.peer::acknowledge);
+        handler.peer.inflow = inflow;
+        handler.peer.unreadBytesMax = UNREAD_REQUEST_BYTES_MAX;
+        server.pipeline().addFirst(handler, inflow);
         client.pipeline().addFirst(handler.peer);
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         long length = lengthOf(message);
-        context.write(message, promise);
+        if (inflow != null && !inflow.sent(length)) {
+            ReferenceCountUtil.release(message);
+            promise.tryFailure(new ClosedChannelException());
+            context.close();
+            return;
+        }
+        context.write(inflow == null ? message : onHeap((ByteBuf) message), promise);
         if (length > 0) {
             unreadBytes.addAndGet(length);
             updateWritability();
@@ -66,7 +86,9 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext context, Object message) {
         long length = lengthOf(message);
         context.fireChannelRead(message);
-        peer.acknowledge(length);
+        if (peer.inflow == null) {
+            peer.acknowledge(length);
+        }
     }
 
     @Override
@@ -74,6 +96,8 @@ final class LocalFlowControl extends ChannelDuplexHandler {
         pendingClose = () -> context.close(promise);
         if (unreadBytes.get() == 0 || !peer.channel.isActive()) {
             closeNow();
+        } else if (inflow != null) { // the client is gone, so only bytes that Vert.x accepts at once are delivered
+            peer.channel.eventLoop().execute(() -> channel.eventLoop().execute(this::closeNow));
         }
     }
 
@@ -97,7 +121,7 @@ final class LocalFlowControl extends ChannelDuplexHandler {
         if (left == 0 && pendingClose != null) {
             channel.eventLoop().execute(this::closeNow);
         }
-        if (left < UNREAD_BYTES_MAX && left + length >= UNREAD_BYTES_MAX) {
+        if (left < unreadBytesMax && left + length >= unreadBytesMax) {
             channel.eventLoop().execute(this::updateWritability);
         }
     }
@@ -105,7 +129,16 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     private void updateWritability() {
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         if (buffer != null) { // null once the channel is closed
-            buffer.setUserDefinedWritability(WRITABILITY_FLAG, unreadBytes.get() < UNREAD_BYTES_MAX);
+            buffer.setUserDefinedWritability(WRITABILITY_FLAG, unreadBytes.get() < unreadBytesMax);
+        }
+    }
+
+    /** Vert.x releases only buffers of the allocators that it knows, so it must not get those of the client port. */
+    private static ByteBuf onHeap(ByteBuf bytes) {
+        try {
+            return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes));
+        } finally {
+            bytes.release();
         }
     }
 

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.transport.HttpEndpoint;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -22,18 +23,26 @@ import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 
 /** Lets Vert.x serve Netty's local channels, which connect two event loops of this JVM without a socket. */
 final class LocalTransport implements io.vertx.core.transport.Transport, Transport {
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
-    private static final Connection UNKNOWN = new Connection(Caller.client("", "", ""), false);
+    private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
 
     private final Map<String, Connection> connections = new ConcurrentHashMap<>();
+    private final MemoryBudget memory;
+    private final Connection unknown;
+
+    LocalTransport(MemoryBudget memory) {
+        this.memory = memory;
+        this.unknown = new Connection(Caller.client("", "", ""), false, memory, change -> {});
+    }
 
     /** Returns the open connection with a remote address. */
     Connection connectionAt(SocketAddress remoteAddress) {
-        return connections.getOrDefault(String.valueOf(remoteAddress.path()), UNKNOWN);
+        return connections.getOrDefault(String.valueOf(remoteAddress.path()), unknown);
     }
 
     /**
@@ -46,12 +55,17 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
             LocalChannel accepted = super.newLocalChannel(client);
             Caller caller = client.attr(CALLER).get();
             if (caller != null) {
-                LocalFlowControl.install(accepted, client);
+                boolean http1 = !localAddress().id().endsWith(HttpEndpoint.HTTP2_SUFFIX);
+                LocalFlowControl.install(accepted, client, memory.requests(), http1);
+                IntConsumer calls = client.attr(CALLS).get();
                 String address = accepted.remoteAddress().id();
                 connections.put(
                         address,
                         new Connection(
-                                caller, Boolean.TRUE.equals(client.attr(SECURE).get())));
+                                caller,
+                                Boolean.TRUE.equals(client.attr(SECURE).get()),
+                                memory,
+                                calls == null ? change -> {} : calls));
                 accepted.closeFuture().addListener(closed -> connections.remove(address));
             }
             return accepted;

@@ -3,6 +3,7 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.HttpEndpoint;
@@ -80,7 +81,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         } else if (!(services instanceof ProxyServices)) { // a proxy has no such flag
             sets.add(V2Routes.disabled());
         }
-        start(localAddress, AccessRules.of(http), http.gateway(), running -> {
+        start(localAddress, AccessRules.of(http), http.gateway(), services.memory(), running -> {
             if (http.gateway()) {
                 Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop
                 Executor pool = task -> running.executeBlocking(Executors.callable(task), false);
@@ -92,11 +93,15 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
 
     /** Starts to serve a router. */
     synchronized void start(
-            String localAddress, AccessRules rules, boolean webSockets, Function<Vertx, Router> router) {
+            String localAddress,
+            AccessRules rules,
+            boolean webSockets,
+            MemoryBudget memory,
+            Function<Vertx, Router> router) {
         if (vertx != null) {
             throw new IllegalStateException("the HTTP endpoint is already running");
         }
-        LocalTransport transport = new LocalTransport();
+        LocalTransport transport = new LocalTransport(memory);
         Vertx created = Vertx.builder()
                 .with(new VertxOptions()
                         .setEventLoopPoolSize(1)

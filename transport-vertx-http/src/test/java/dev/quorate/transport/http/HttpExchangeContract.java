@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.transport.http.route.Body;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +51,7 @@ abstract class HttpExchangeContract {
     private final HttpVersion version;
     private final HttpClient client;
     final HttpClient otherClient;
+    private final MemoryBudget memory = MemoryBudget.ofJvm();
     private final VertxHttpEndpoint endpoint = new VertxHttpEndpoint();
     final Pieces pieces = new Pieces();
     final CompletableFuture<HttpRequest> received = new CompletableFuture<>();
@@ -99,13 +102,23 @@ abstract class HttpExchangeContract {
                             return reply;
                         });
         endpoint.start(
-                ADDRESS, AccessRules.of(HttpSettings.DEFAULTS), true, vertx -> new Router(List.of(() -> routes)));
+                ADDRESS,
+                AccessRules.of(HttpSettings.DEFAULTS),
+                true,
+                memory,
+                vertx -> new Router(List.of(() -> routes)));
     }
 
     @AfterEach
     void stop() {
         await(client.close());
         await(otherClient.close());
+        for (MemoryBudget.Use use : MemoryBudget.Use.values()) { // each way out of a request returns its memory
+            for (int millis = 0; memory.share(use).usedBytes() != 0; millis++) {
+                assertThat(millis).as("wait for %s", use).isLessThan(10_000);
+                LockSupport.parkNanos(1_000_000);
+            }
+        }
         endpoint.stop();
     }
 
@@ -113,7 +126,7 @@ abstract class HttpExchangeContract {
     static void startClients() {
         clients = Vertx.builder()
                 .with(new VertxOptions().setEventLoopPoolSize(1))
-                .withTransport(new LocalTransport())
+                .withTransport(new LocalTransport(MemoryBudget.ofJvm()))
                 .build();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.transport.http.route.Body;
@@ -57,6 +58,7 @@ class LongFramesTest {
                 ADDRESS,
                 AccessRules.of(HttpSettings.DEFAULTS),
                 true,
+                MemoryBudget.ofJvm(),
                 vertx -> new Router(List.of(() -> Map.of("/v3/", handler))));
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.transport.http.route.Body;
@@ -32,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +52,10 @@ class RelayedConnectionTest {
     /** More than the endpoint buffers, and much less than all pieces. */
     private static final int PIECES_AHEAD_MAX = 64;
 
+    private final MemoryBudget memory = new MemoryBudget(100 << 20);
+    private final MemoryShare requests = memory.share(MemoryBudget.Use.REQUESTS);
+    private final AtomicInteger openCalls = new AtomicInteger();
+    private final AtomicInteger collected = new AtomicInteger();
     private final VertxHttpEndpoint endpoint = new VertxHttpEndpoint();
     private final AtomicInteger sent = new AtomicInteger();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -87,13 +95,22 @@ class RelayedConnectionTest {
     void start() {
         Map<String, Handler> routes = Map.of(
                 "/stream", request -> CompletableFuture.completedFuture(new ReplyStream(200, Map.of(), new Pieces())),
+                "/collect",
+                        request -> request.body().collect(10 << 20).thenCompose(body -> {
+                            collected.incrementAndGet();
+                            return reply;
+                        }),
                 "/test",
                         request -> {
                             received.complete(request);
                             return reply;
                         });
         endpoint.start(
-                ADDRESS, AccessRules.of(HttpSettings.DEFAULTS), true, vertx -> new Router(List.of(() -> routes)));
+                ADDRESS,
+                AccessRules.of(HttpSettings.DEFAULTS),
+                true,
+                memory,
+                vertx -> new Router(List.of(() -> routes)));
     }
 
     @AfterEach
@@ -115,6 +132,7 @@ class RelayedConnectionTest {
                 .group(LOOP)
                 .channel(LocalChannel.class)
                 .attr(AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE), CALLER)
+                .<IntConsumer>attr(AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE), openCalls::addAndGet)
                 .handler(new Receiver())
                 .connect(new LocalAddress(ADDRESS))
                 .syncUninterruptibly()
@@ -138,6 +156,95 @@ class RelayedConnectionTest {
             last = now;
         }
         return last;
+    }
+
+    private static void until(BooleanSupplier condition) {
+        for (int millis = 0; !condition.getAsBoolean(); millis++) {
+            assertThat(millis).as("timed out").isLessThan(30_000);
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    /** Writes as the relay does, only while the channel is writable. */
+    private static void relay(Channel channel, String text) {
+        for (int at = 0; at < text.length(); at += PIECE_BYTES) {
+            until(() -> channel.isWritable() || !channel.isActive());
+            String piece = text.substring(at, Math.min(text.length(), at + PIECE_BYTES));
+            channel.writeAndFlush(Unpooled.copiedBuffer(piece, StandardCharsets.US_ASCII))
+                    .awaitUninterruptibly();
+        }
+    }
+
+    @Test
+    void countsUnfinishedHeadsAndClosesConnectionsBeyondTheShare() {
+        String head = "GET /test HTTP/1.1\r\nLong: " + "a".repeat(900_000);
+        Channel first = connect();
+        relay(first, head);
+        until(() -> requests.usedBytes() >= 2_700_000);
+
+        Channel second = connect();
+        relay(second, head);
+        until(() -> !second.isActive());
+        send(connect(), "GET /test HTTP/1.1\r\nHost: x\r\n\r\n");
+        reply.complete(Page.ok("text/plain", "end"));
+        await(ended);
+
+        first.close();
+        until(() -> requests.usedBytes() == 0 && openCalls.get() == 0);
+    }
+
+    @Test
+    void letsACollectedBodyWaitForRoomAndCountsItUntilTheAnswer() {
+        String head = "PUT /collect HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n";
+        relay(connect(), head + "a".repeat(900_000));
+        until(() -> collected.get() == 1);
+        Channel second = connect();
+        relay(second, head + "a".repeat(PIECE_BYTES));
+        until(() -> openCalls.get() == 2 && requests.usedBytes() > 2_700_000 + PIECE_BYTES);
+        assertThat(requests.usedBytes()).isLessThan(3_000_000);
+
+        reply.complete(Page.ok("text/plain", "end"));
+        relay(second, "a".repeat(900_000 - PIECE_BYTES));
+
+        until(() -> collected.get() == 2 && requests.usedBytes() == 0 && openCalls.get() == 0);
+    }
+
+    @Test
+    void releasesTheBuffersOfTheClientPort() {
+        String request = "PUT /collect HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc";
+        ByteBuf bytes = Unpooled.copiedBuffer(request, StandardCharsets.US_ASCII);
+
+        connect().writeAndFlush(bytes);
+
+        until(() -> collected.get() == 1);
+        assertThat(bytes.refCnt()).isZero();
+    }
+
+    @Test
+    void countsPipelinedRequestsUntilTheirClientIsGone() {
+        Channel channel = connect();
+        send(channel, "GET /test HTTP/1.1\r\nHost: x\r\n\r\n".repeat(2000));
+        HttpRequest first = await(received);
+        assertThat(requests.usedBytes()).isGreaterThan(50_000);
+
+        channel.close();
+
+        await(first.disconnected());
+        until(() -> requests.usedBytes() == 0 && openCalls.get() == 0);
+    }
+
+    @Test
+    void answersPipelinedRequestsAndRefusesOneWithoutRoom() {
+        reply.complete(Page.ok("text/plain", "end"));
+        Channel channel = connect();
+        relay(channel, "PUT /collect HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\na".repeat(500));
+        until(() -> collected.get() == 500 && requests.usedBytes() == 0);
+
+        requests.take(requests.limitBytes() - 1000);
+        send(channel, "GET /test HTTP/1.1\r\nHost: x\r\n\r\n");
+
+        until(() -> requests.refusals() > 0 && openCalls.get() == 0);
+        assertThat(received).isNotDone();
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
@@ -49,7 +50,7 @@ final class GatewayCall {
      *
      * @param services services of the member
      * @param messageBytesMax maximum size of an encoded request
-     * @param budget limits the requests that are not decoded yet
+     * @param budget limits the requests until they are answered
      * @param slots limits the number of concurrent calls
      * @param loop runs tasks on the event loop
      * @param pool runs tasks that block or take long
@@ -103,12 +104,15 @@ final class GatewayCall {
     CompletableFuture<? extends Reply> serve() {
         request.disconnected().thenRunAsync(() -> values.fail(new CancellationException()), settings.loop());
         request.disconnected().thenRun(memory::close);
+        values.expect(Body.statedLength(request.header("Content-Length").orElse(null)));
         identify();
         if (method.rpc() instanceof UnaryRpc<?, ?> unary) {
-            return attempt(() -> unary(unary)).exceptionally(failure -> {
-                memory.close();
-                return GatewayStatus.of(failure).page();
-            });
+            return attempt(() -> unary(unary))
+                    .whenComplete((reply, failure) -> values.release())
+                    .exceptionally(failure -> {
+                        memory.close();
+                        return GatewayStatus.of(failure).page();
+                    });
         } else if (method.rpc().equals(RpcTable.WATCH)) {
             return stream(() -> CompletableFuture.completedFuture(
                     new WatchResponses(streamServices().watches(), this::nextMessage, settings.loop())));
@@ -123,6 +127,7 @@ final class GatewayCall {
                             return open(message);
                         }),
                         settings.loop())
+                .whenComplete((reply, failure) -> values.release())
                 .exceptionally(failure -> GatewayStatus.of(failure).page());
     }
 
@@ -195,7 +200,7 @@ final class GatewayCall {
 
     /** Reads the request message. The rest of the body is ignored, as in etcd. */
     private CompletableFuture<Bytes> message() {
-        return nextValue().thenCompose(this::decoded);
+        return nextValue().thenCompose(this::decoded).thenApply(values::keep);
     }
 
     private CompletableFuture<Bytes> nextValue() {
@@ -204,17 +209,18 @@ final class GatewayCall {
 
     private CompletableFuture<Bytes> decoded(Bytes value) {
         Executor executor = value.length() <= SHORT_BYTES ? Runnable::run : settings.pool();
-        return attempt(() -> CompletableFuture.supplyAsync(() -> decode(value), executor))
-                .whenComplete((message, failure) -> values.release());
+        return attempt(() -> CompletableFuture.supplyAsync(() -> decode(value), executor));
     }
 
     /** Reads the next message of a call that has several. */
     private CompletableFuture<Optional<Bytes>> nextMessage() {
         return nextValue()
-                .thenCompose(value -> decoded(value).thenApply(message -> {
-                    counters.received(); // etcd counts the end as well
-                    return value.isEmpty() ? Optional.empty() : Optional.of(message);
-                }));
+                .thenCompose(value -> decoded(value)
+                        .whenComplete((message, failure) -> values.release())
+                        .thenApply(message -> {
+                            counters.received(); // etcd counts the end as well
+                            return value.isEmpty() ? Optional.empty() : Optional.of(message);
+                        }));
     }
 
     private Bytes decode(Bytes value) {

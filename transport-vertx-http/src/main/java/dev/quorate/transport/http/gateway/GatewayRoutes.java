@@ -43,13 +43,7 @@ public final class GatewayRoutes implements RouteSet {
      * @param pool runs tasks that block or take long
      */
     public GatewayRoutes(Services services, ListenerSettings settings, Metrics metrics, Executor loop, Executor pool) {
-        this(
-                services,
-                settings,
-                metrics,
-                loop,
-                pool,
-                RequestBudget.ofHeap(GatewayCall.jsonBytesMax(settings.messageBytesMax())));
+        this(services, settings, metrics, loop, pool, new RequestBudget(services.memory()));
     }
 
     GatewayRoutes(

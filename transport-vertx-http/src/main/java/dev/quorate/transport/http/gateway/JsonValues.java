@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.transport.http.route.Body;
+import dev.quorate.transport.http.route.RequestRoom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,13 @@ final class JsonValues {
     private final Executor loop;
     private CompletableFuture<Bytes> result = CompletableFuture.completedFuture(Bytes.EMPTY);
     private Bytes unread = Bytes.EMPTY;
-    private long heldBytes;
+    private @Nullable RequestRoom room;
+
+    /** Completes when there is room to read on. */
+    private CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
+
+    /** Length that the client has stated for the body; 0 without one, and after the first value. */
+    private long statedBytes;
 
     /** The reason why the caller has no user; null if it has one or needs none. */
     private @Nullable Throwable anonymous;
@@ -39,6 +46,11 @@ final class JsonValues {
         this.bytesMax = bytesMax;
         this.budget = budget;
         this.loop = loop;
+    }
+
+    /** Lets the first value wait for room, because its length is known. */
+    void expect(long bodyBytes) {
+        statedBytes = bodyBytes;
     }
 
     /** Accepts only short values, because the caller has no user. Longer ones fail with the given reason. */
@@ -67,6 +79,10 @@ final class JsonValues {
     /** Loops over pieces that exist already; a recursion could exhaust the stack. */
     private void read(CompletableFuture<Bytes> next) {
         while (!next.isDone()) {
+            if (!admitted.isDone()) {
+                admitted.thenRun(() -> read(next));
+                return;
+            }
             CompletableFuture<Bytes> piece = body.next();
             if (!piece.isDone()) {
                 piece.whenComplete((bytes, failure) -> {
@@ -109,15 +125,43 @@ final class JsonValues {
             fail(GatewayStatus.tooLarge(current.length(), bytesMax));
         } else if (current.isComplete()) {
             value = null;
+            statedBytes = 0;
+            if (room != null) {
+                room.unfinished(false);
+            }
             result.complete(current.text());
         } else {
-            boolean first = heldBytes == 0;
-            budget.grow(heldBytes, current.budgetBytes(), anonymous != null);
-            heldBytes = current.budgetBytes();
-            if (first) {
-                limitTime(result);
-            }
+            count(current, content.length());
         }
+    }
+
+    private void count(PartialValue current, int arrivedBytes) {
+        boolean first = room == null;
+        RequestRoom own = room();
+        if (first) {
+            own.unfinished(true);
+            limitTime(result);
+        }
+        own.arrived(arrivedBytes);
+        if ((anonymous != null && !budget.admitsAnonymous()) || !own.cover(current.budgetBytes())) {
+            throw RequestRoom.refusal();
+        }
+        if (first) {
+            long expected = Math.min(statedBytes, anonymous == null ? bytesMax : RequestBudget.SHORT_BYTES);
+            admitted = own.expect(current.budgetBytes() + RequestBudget.COPIES * expected);
+        }
+    }
+
+    private RequestRoom room() {
+        if (room == null) {
+            CompletableFuture<Bytes> pending = result;
+            room = budget.room(loop, () -> {
+                if (!pending.isDone()) {
+                    fail(RequestRoom.refusal());
+                }
+            });
+        }
+        return room;
     }
 
     private void limitTime(CompletableFuture<Bytes> pending) {
@@ -153,9 +197,23 @@ final class JsonValues {
         }
     }
 
-    /** Returns the share of the last value to the budget. May be called on any thread before the next read. */
+    /**
+     * Counts the decoded message instead of the last value. May be called on any thread before the next read.
+     *
+     * @throws EtcdException {@code RESOURCE_EXHAUSTED} if there is no room
+     */
+    Bytes keep(Bytes message) {
+        if (!room().resize(message.length())) {
+            throw RequestRoom.refusal();
+        }
+        return message;
+    }
+
+    /** Returns the memory of the last value. May be called on any thread before the next read. */
     void release() {
-        budget.release(heldBytes);
-        heldBytes = 0;
+        if (room != null) {
+            room.close();
+            room = null;
+        }
     }
 }

@@ -78,9 +78,9 @@ final class PartialValue {
         return text.size();
     }
 
-    /** Returns the share of the {@link RequestBudget} that the value needs. */
+    /** Returns the memory that the value needs. */
     long budgetBytes() {
-        return (long) LEVEL_BYTES * depthMax + PARSER_BYTES + text.size();
+        return RequestBudget.COPIES * ((long) LEVEL_BYTES * depthMax + PARSER_BYTES + text.size());
     }
 
     Bytes text() {

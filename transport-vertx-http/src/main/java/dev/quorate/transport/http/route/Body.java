@@ -4,6 +4,7 @@ package dev.quorate.transport.http.route;
 import dev.quorate.api.bytes.Bytes;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Body of a request or a reply, read piece by piece. The reader requests each piece, so a slow reader slows its source
@@ -38,6 +39,15 @@ public interface Body extends AutoCloseable {
      */
     @Override
     void close();
+
+    /** Returns the value of a header {@code Content-Length}; 0 if it is missing or invalid. */
+    static long statedLength(@Nullable String header) {
+        try {
+            return header == null ? 0 : Math.max(0, Long.parseLong(header));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
 
     /**
      * Reads the whole body.

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.WatchCancelRequest;
@@ -177,7 +179,9 @@ class GatewayRoutesTest {
                 .startsWith("429 {\"code\":8,\"message\":\"grpc: received message larger than max (");
     }
 
-    private void limit(long bytesMax, Duration timeMax, Executor loop, Executor pool) {
+    /** Returns the share for requests, which has room for large values of this length together. */
+    private MemoryShare limit(long bytesMax, Duration timeMax, Executor loop, Executor pool) {
+        MemoryBudget memory = new MemoryBudget(100 * bytesMax);
         member.put = CompletableFuture.completedFuture(new PutResponse(FakeMember.HEADER, null));
         routes = new GatewayRoutes(
                 member.services(),
@@ -186,7 +190,8 @@ class GatewayRoutesTest {
                 Metrics.NONE,
                 loop,
                 pool,
-                new RequestBudget(bytesMax, timeMax));
+                new RequestBudget(memory, timeMax));
+        return memory.share(MemoryBudget.Use.REQUESTS);
     }
 
     /** Returns a request that stops in the middle of a string. */
@@ -223,7 +228,7 @@ class GatewayRoutesTest {
 
     @Test
     void unfinishedRequestsShareOneLimit() {
-        limit(400_000, Duration.ofHours(1), Runnable::run, Runnable::run);
+        limit(340_000, Duration.ofHours(1), Runnable::run, Runnable::run);
         HttpRequest first = unfinished("/v3/kv/put", 140_000);
         assertThat(serve(first)).isNotDone();
         assertThat(serve(unfinished("/v3/watch", 140_000))).isNotDone();
@@ -231,7 +236,7 @@ class GatewayRoutesTest {
         assertThat(putInPieces(100_000)).isEqualTo("429 {\"code\":8,\"message\":\"etcdserver: too many requests\"}");
         assertThat(textOf(unfinished("/v3/watch", 100_000))).startsWith("429 ");
         assertThat(textOf(unfinished("/v3/lease/keepalive", 100_000))).startsWith("429 ");
-        assertThat(putInPieces(60_000)).as("short requests have a reserve").startsWith("200 ");
+        assertThat(putInPieces(30_000)).as("short requests have a reserve").startsWith("200 ");
 
         first.disconnected().complete(null);
         for (int i = 0; i < 5; i++) {
@@ -239,8 +244,27 @@ class GatewayRoutesTest {
                     .startsWith("400 ");
             assertThat(putInPieces(100_000)).startsWith("200 ");
         }
+        assertThat(serve(unfinished("/v3/watch", 140_000))).isNotDone();
         member.callerCheck = CompletableFuture.failedFuture(EtcdError.USER_EMPTY.exception());
         assertThat(putInPieces(1000)).as("users have a reserve").startsWith("429 ");
+    }
+
+    @Test
+    void countsAMessageUntilItsAnswerAndLetsABodyOfKnownLengthWait() {
+        MemoryShare share = limit(200_000, Duration.ofHours(1), Runnable::run, Runnable::run);
+        member.put = new CompletableFuture<>();
+        serve(request("/v3/kv/put", "{\"key\":\"", "A".repeat(160_000), "\"}"));
+        assertThat(share.usedBytes()).isBetween(120_000L, 121_000L);
+        SentBody body = new SentBody();
+        List.of("{\"key\":\"", "A".repeat(180_000), "\"}").forEach(body::send);
+        CompletableFuture<? extends Reply> waiting = serve(request(
+                "/v3/kv/put", body, Map.of("Content-Length", List.of("180010")), Caller.client("", "", "client")));
+        assertThat(body.pieces).hasSize(2);
+
+        member.put.complete(new PutResponse(FakeMember.HEADER, null));
+
+        assertThat(waiting.join().status()).isEqualTo(200);
+        assertThat(share.usedBytes()).isZero();
     }
 
     @Test

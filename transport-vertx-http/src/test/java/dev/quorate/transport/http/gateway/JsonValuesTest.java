@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
@@ -38,7 +39,7 @@ class JsonValuesTest {
             @Override
             public void close() {}
         };
-        return new JsonValues(body, BYTES_MAX, RequestBudget.ofHeap(BYTES_MAX), Runnable::run);
+        return new JsonValues(body, BYTES_MAX, new RequestBudget(MemoryBudget.ofJvm()), Runnable::run);
     }
 
     private static Bytes next(JsonValues values) {

@@ -4,6 +4,7 @@ package dev.quorate.transport.http.status;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
@@ -33,6 +34,7 @@ public final class FakeServices implements Health {
                 Services.class.getClassLoader(), new Class<?>[] {Services.class}, (proxy, method, arguments) -> {
                     return switch (method.getName()) {
                         case "as" -> proxy;
+                        case "memory" -> MemoryBudget.ofJvm();
                         case "health" -> this;
                         case "maintenance" -> maintenance;
                         default -> throw new UnsupportedOperationException(method.getName());

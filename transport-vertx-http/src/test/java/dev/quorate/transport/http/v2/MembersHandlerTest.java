@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.AuthStatusResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.keys.v2.KeySpaceState;
@@ -51,7 +52,7 @@ class MembersHandlerTest {
                 Map.of("status", none -> CompletableFuture.completedFuture(new AuthStatusResponse(header, false, 1))));
         Services services = fake(Services.class, Map.of("cluster", none -> cluster, "auth", none -> auth));
         MembersHandler handler = new MembersHandler(
-                new Users(services, new KeySpaceState(() -> 0)),
+                new Users(services, new KeySpaceState(() -> 0, new MemoryShare(1 << 30))),
                 new FakeServices().services().maintenance());
 
         assertThat(remove(handler, "2a")).isEqualTo("410 {\"message\":\"Member permanently removed: 2a\"}");
