@@ -69,15 +69,16 @@ final class Calls {
         CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(
                 new ResponseMeter(memory, method.endsWith("/Range"), listener.future));
         ClientCall<Bytes, Bytes> call = newCall(method, MethodDescriptor.MethodType.UNARY, options);
+        call.start(listener, headers(false));
+        call.request(2); // as gRPC's own stubs, to detect a second response
+        call.sendMessage(writer.toBytes());
+        call.halfClose();
+        // Only now: a member can refuse the request at once, and the calls above throw after a cancellation.
         listener.future.whenComplete((result, failure) -> {
             if (failure != null) {
                 call.cancel("the response is no longer needed", null); // no effect on a closed call
             }
         });
-        call.start(listener, headers(false));
-        call.request(2); // as gRPC's own stubs, to detect a second response
-        call.sendMessage(writer.toBytes());
-        call.halfClose();
         return listener.future;
     }
 
