@@ -157,11 +157,11 @@ class LargeResponsesIT {
                 HttpResponse.BodyHandlers.ofInputStream());
     }
 
-    private static double responseBytesInUse() {
+    private static double responsesMetric(String name) {
         try (InputStream page = http(HttpRequest.newBuilder(), "/metrics").body()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> line.contains("used_bytes") && line.contains("responses"))
+                    .filter(line -> line.contains(name) && line.contains("responses"))
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                     .findFirst()
                     .orElseThrow();
@@ -171,32 +171,40 @@ class LargeResponsesIT {
     }
 
     private static void awaitUnusedShare() {
-        Conditions.await("no memory for responses is in use", () -> responseBytesInUse() == 0);
+        Conditions.await("no memory for responses is in use", () -> responsesMetric("used_bytes") == 0);
     }
 
     @Test
     void rangeIsCompleteWhileOtherClientsDoNotRead() throws Exception {
         ManagedChannel idle = connect(member);
-        CompletableFuture<Status> firstEnd = new CompletableFuture<>();
+        CompletableFuture<Status> firstFailure = new CompletableFuture<>();
+        List<ClientCall<?, ?>> unreadCalls = new ArrayList<>();
         try {
-            RangeRequest one = RangeRequest.newBuilder().setKey(key(0)).build();
-            for (int i = 0; i < 100; i++) {
-                RangeRequest request = i < 3 ? ALL : one;
+            RangeRequest few = ALL.toBuilder().setLimit(3).build(); // more than the window of the client
+            for (int i = 0; i < 50; i++) {
+                RangeRequest request = i < 3 ? ALL : few;
                 ClientCall<Message, RangeResponse> unread =
                         newCall(idle, "Range", request, RangeResponse.getDefaultInstance());
                 unread.start(
                         new ClientCall.Listener<>() {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
-                                firstEnd.complete(status);
+                                if (!status.isOk()) {
+                                    firstFailure.complete(status);
+                                }
                             }
                         },
                         new Metadata());
                 unread.sendMessage(request);
                 unread.halfClose();
+                unreadCalls.add(unread);
             }
+            double halfOfShare = responsesMetric("limit_bytes") / 2;
+            Conditions.await("the share is needed", () -> responsesMetric("used_bytes") > halfOfShare);
             assertAllKeys(range(channel, ALL).getKvsList());
-            assertThat(firstEnd.get().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            Conditions.await("unread calls have ended", () -> responsesMetric("used_bytes") <= halfOfShare);
+            unreadCalls.forEach(unread -> unread.request(1));
+            assertThat(firstFailure.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         } finally {
             idle.shutdownNow();
         }
