@@ -38,6 +38,11 @@ final class ChangeEvent {
         return event;
     }
 
+    /** Returns whether {@link #withPrevious} would read storage. */
+    boolean needsRead() {
+        return withPrevious == null && !change.created();
+    }
+
     /** Returns the event with the record at the previous revision, or without one if that revision is compacted. */
     Bytes withPrevious() {
         Bytes event = withPrevious;

@@ -3,9 +3,11 @@ package dev.quorate.watch;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventBatches {
     private final List<ChangeEvent> events;
-    private final boolean needsPrevious;
-    private final boolean needsPlain;
+    private final Needs needs;
     private final @Nullable List<Batch>[] byVariant;
+    private long unreadRevision = Long.MAX_VALUE;
+    private boolean tooLarge;
+
+    /** Whether the puts of a revision that is too large were read, for watchers that filter out deletions. */
+    private boolean putsRead;
 
     /**
      * The events of one response.
@@ -24,25 +30,87 @@ final class EventBatches {
      * @param events the events
      * @param bytes their size in the encoded response
      * @param firstRevision revision of the first event
+     * @param holders number of places in queues that refer to the batch
      */
-    record Batch(Events events, long bytes, long firstRevision) {}
+    record Batch(Events events, long bytes, long firstRevision, AtomicInteger holders) {
+        Batch(Events events, long bytes, long firstRevision) {
+            this(events, bytes, firstRevision, new AtomicInteger());
+        }
+    }
+
+    /** Forms of events that the watchers of a group need. */
+    record Needs(boolean plain, boolean previous, boolean previousOfDeletes) {}
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic array creation
-    EventBatches(List<ChangeEvent> events, boolean needsPrevious, boolean needsPlain) {
+    EventBatches(List<ChangeEvent> events, Needs needs) {
         this.events = events;
-        this.needsPrevious = needsPrevious;
-        this.needsPlain = needsPlain;
+        this.needs = needs;
         this.byVariant = new List[EventVariant.COUNT];
     }
 
-    /** Encodes the events and reads previous values, so that {@link #of} is fast and reads no storage. */
-    void prepare() {
-        if (needsPlain) {
+    /**
+     * Encodes the events and reads previous values, so that {@link #of} is fast and reads no storage. Previous values
+     * can be far larger than the changes, so reading may stop early: see {@link #unreadRevision}.
+     *
+     * @param fromRevision first revision of which a watcher needs previous values
+     * @param readBytes size of the events with previous values that were read for other groups and are still in memory
+     * @param passBytesMax size after which no further revision is begun
+     * @param revisionBytesMax limit for a single revision
+     * @return {@code readBytes} plus what was read now
+     */
+    long prepare(long fromRevision, long readBytes, long passBytesMax, long revisionBytesMax) {
+        if (needs.plain) {
             events.forEach(ChangeEvent::plain);
         }
-        if (needsPrevious) {
-            events.forEach(ChangeEvent::withPrevious);
+        long total = readBytes;
+        long before = total;
+        long revision = 0;
+        for (int i = 0; needs.previous && i < events.size(); i++) {
+            ChangeEvent event = events.get(i);
+            if (event.change.main() != revision) {
+                revision = event.change.main();
+                before = total;
+            }
+            if (revision < fromRevision || (event.change.type() == EventType.DELETE && !needs.previousOfDeletes)) {
+                continue;
+            }
+            boolean reads = event.needsRead();
+            if (reads && (before >= passBytesMax || total - before > revisionBytesMax)) {
+                unreadRevision = revision;
+                tooLarge = before < passBytesMax;
+                putsRead = tooLarge && needs.previousOfDeletes && readPuts(revision, revisionBytesMax);
+                break;
+            }
+            int length = event.withPrevious().length();
+            total += reads ? length : 0;
         }
+        return total;
+    }
+
+    private boolean readPuts(long revision, long bytesMax) {
+        long bytes = 0;
+        for (ChangeEvent event : events) {
+            if (event.change.main() == revision && event.change.type() == EventType.PUT) {
+                if (bytes > bytesMax) {
+                    return false;
+                }
+                bytes += event.withPrevious().length();
+            }
+        }
+        return true;
+    }
+
+    /** Returns the first revision that {@link #of} leaves out for a variant; {@link Long#MAX_VALUE} for none. */
+    long unreadRevision(int variant) {
+        if (!EventVariant.hasPrevious(variant)) {
+            return Long.MAX_VALUE;
+        }
+        return putsRead && !EventVariant.includes(variant, EventType.DELETE) ? unreadRevision + 1 : unreadRevision;
+    }
+
+    /** Returns whether a watcher can never get the unread revision, because its previous values exceed the limit. */
+    boolean isTooLargeFor(Watcher watcher) {
+        return tooLarge && watcher.nextRevision == unreadRevision && unreadRevision(watcher.variant) == unreadRevision;
     }
 
     /**
@@ -76,6 +144,9 @@ final class EventBatches {
         int revisions = 0;
         for (ChangeEvent event : events) {
             long revision = event.change.main();
+            if (revision >= unreadRevision(variant)) {
+                break;
+            }
             if (revision < fromRevision || !EventVariant.includes(variant, event.change.type())) {
                 continue;
             }

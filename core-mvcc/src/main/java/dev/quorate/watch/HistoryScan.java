@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One bounded read of the history, shared by several lagging watchers. Confined to the dispatcher.
@@ -52,15 +53,19 @@ final class HistoryScan {
         return endRevision;
     }
 
-    List<EventBatches.Batch> batchesFor(Watcher watcher) {
-        EventBatches matched = batches.get(Objects.requireNonNull(watcher.group, "watcher of this scan has no group"));
-        return matched == null
-                ? List.of()
-                : matched.of(watcher.variant, watcher.nextRevision, settings.batchRevisionsMax());
+    /** Returns the events of the range of a watcher; null if there are none. */
+    @Nullable
+    EventBatches eventsFor(Watcher watcher) {
+        return batches.get(Objects.requireNonNull(watcher.group, "watcher of this scan has no group"));
     }
 
-    /** Reads the history and encodes the events. Returns false if the start revision is compacted. */
-    boolean read() {
+    /**
+     * Reads the history and encodes the events.
+     *
+     * @param previousBytesMax limit for the previous values of one revision
+     * @return false if the start revision is compacted
+     */
+    boolean read(long previousBytesMax) {
         Matcher matcher = new Matcher();
         endRevision = lastRevision;
         try {
@@ -71,12 +76,24 @@ final class HistoryScan {
             }
             throw failure;
         }
+        long readBytes = 0;
         for (WatcherGroup group : matcher.groups) {
             EventBatches matched = group.takeMatched();
-            matched.prepare();
+            readBytes = matched.prepare(firstWithPrevious(group), readBytes, settings.scanBytesMax(), previousBytesMax);
             batches.put(group, matched);
         }
         return true;
+    }
+
+    /** Values that no watcher needs must not use up the limit of the scan, or no watcher might advance. */
+    private static long firstWithPrevious(WatcherGroup group) {
+        long first = Long.MAX_VALUE;
+        for (Watcher watcher : group.watchers) {
+            if (EventVariant.hasPrevious(watcher.variant)) {
+                first = Math.min(first, watcher.nextRevision);
+            }
+        }
+        return first;
     }
 
     /** Adds each change to the groups that watch its key, until a limit of the scan is reached. */

@@ -24,6 +24,9 @@ public final class HubStream implements WatchStream {
     final Runnable onAvailable;
     final ResponseQueue queue;
 
+    /** Position in the order in which the streams were opened. */
+    final long number;
+
     // All other fields are guarded by the lock of the hub.
 
     /** Watchers by id, including those in state {@code COMPACTED}. */
@@ -31,6 +34,9 @@ public final class HubStream implements WatchStream {
 
     /** Watchers that wait for room in the queue. */
     final Set<Watcher> parked = new LinkedHashSet<>();
+
+    /** Whether one of its watchers has been synced while its range changed. Such streams get memory first. */
+    boolean live;
 
     private long nextId;
 
@@ -48,10 +54,16 @@ public final class HubStream implements WatchStream {
     long progressRevision;
     boolean closed;
 
-    HubStream(StreamOperations operations, Runnable onAvailable, long queueBytesMax, long progressIntervalNanos) {
+    HubStream(
+            StreamOperations operations,
+            Runnable onAvailable,
+            ResponseQueue queue,
+            long number,
+            long progressIntervalNanos) {
+        this.number = number;
         this.operations = operations;
         this.onAvailable = onAvailable;
-        this.queue = new ResponseQueue(queueBytesMax);
+        this.queue = queue;
         this.progressIntervalNanos = progressIntervalNanos;
     }
 
@@ -95,6 +107,11 @@ public final class HubStream implements WatchStream {
             operations.taken(this, taken.response(), taken.hasRoomAgain());
         }
         return taken.response();
+    }
+
+    @Override
+    public long nextBytes() {
+        return queue.nextBytes();
     }
 
     @Override

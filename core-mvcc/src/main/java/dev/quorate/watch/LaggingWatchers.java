@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.watch.ResponseSender.Outcome;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks watchers that have not received all events up to the accepted revision, and lets them catch up from the
@@ -24,6 +30,12 @@ final class LaggingWatchers {
     /** Maximum number of watchers that share a scan. */
     private static final int SCAN_WATCHERS_MAX = 512;
 
+    /** Maximum number of streams that resume together after a lack of memory. They may share a scan. */
+    private static final int RESUMED_STREAMS_MAX = 64;
+
+    private static final String TOO_LARGE = "etcdserver: previous values of a revision exceed the memory for watches";
+
+    private final QueueRoom room;
     private final WatchSettings settings;
     private final ResponseSender sender;
     private final WatcherIndex synced;
@@ -35,7 +47,18 @@ final class LaggingWatchers {
     /** Streams with a queue that was full and has room again. */
     private final Queue<HubStream> streamsWithRoom = new ConcurrentLinkedQueue<>();
 
-    LaggingWatchers(WatchSettings settings, ResponseSender sender, WatcherIndex synced, WatchMetrics metrics) {
+    /** Live streams that wait for memory, the longest waiting first. */
+    private final Set<HubStream> liveWithoutMemory = new LinkedHashSet<>();
+
+    /** Other streams that wait for memory. The newest is first, so that it does not wait for all abandoned ones. */
+    private final NavigableSet<HubStream> withoutMemory =
+            new TreeSet<>(Comparator.comparingLong(stream -> -stream.number));
+
+    private volatile boolean awaitsMemory;
+
+    LaggingWatchers(
+            WatchSettings settings, ResponseSender sender, WatcherIndex synced, WatchMetrics metrics, QueueRoom room) {
+        this.room = room;
         this.settings = settings;
         this.sender = sender;
         this.synced = synced;
@@ -49,10 +72,29 @@ final class LaggingWatchers {
         lagging.add(watcher);
     }
 
-    /** Adds a watcher that was synced until the queue of its stream was full. */
-    void addParked(Watcher watcher) {
+    /** Adds a watcher that was synced until there was no room for its events. */
+    void addParked(Watcher watcher, Outcome cause) {
         metrics.slowWatchers.increment();
+        park(watcher, cause);
+    }
+
+    private void park(Watcher watcher, Outcome cause) {
         park(watcher);
+        if (cause == Outcome.NO_MEMORY) {
+            (watcher.stream.live ? liveWithoutMemory : withoutMemory).add(watcher.stream);
+            awaitsMemory = true;
+        }
+    }
+
+    /** Removes a closed stream. */
+    void remove(HubStream stream) {
+        liveWithoutMemory.remove(stream);
+        withoutMemory.remove(stream);
+    }
+
+    /** Returns whether a stream may wait for memory that is free now. Thread-safe, needs no lock. */
+    boolean mayResume() {
+        return awaitsMemory && room.hasRoom(true);
     }
 
     private void park(Watcher watcher) {
@@ -76,7 +118,10 @@ final class LaggingWatchers {
 
     /** Returns whether the next scan has watchers to serve. */
     boolean isPending() {
-        return !lagging.isEmpty() || !streamsWithRoom.isEmpty();
+        return !lagging.isEmpty()
+                || !streamsWithRoom.isEmpty()
+                || (!liveWithoutMemory.isEmpty() && room.hasRoom(true))
+                || (!withoutMemory.isEmpty() && room.hasRoom(false));
     }
 
     /**
@@ -110,12 +155,29 @@ final class LaggingWatchers {
 
     private void resumeParked() {
         for (HubStream stream = streamsWithRoom.poll(); stream != null; stream = streamsWithRoom.poll()) {
-            stream.parked.forEach(watcher -> {
-                watcher.state = Watcher.State.LAGGING;
-                lagging.add(watcher);
-            });
-            stream.parked.clear();
+            resume(stream);
         }
+        if (awaitsMemory) {
+            resume(liveWithoutMemory, true);
+            resume(withoutMemory, false);
+            awaitsMemory = !liveWithoutMemory.isEmpty() || !withoutMemory.isEmpty();
+        }
+    }
+
+    private void resume(Set<HubStream> waiting, boolean live) {
+        Iterator<HubStream> streams = waiting.iterator();
+        for (int i = 0; i < RESUMED_STREAMS_MAX && streams.hasNext() && room.hasRoom(live); i++) {
+            resume(streams.next());
+            streams.remove();
+        }
+    }
+
+    private void resume(HubStream stream) {
+        for (Watcher watcher : stream.parked) {
+            watcher.state = Watcher.State.LAGGING;
+            lagging.add(watcher);
+        }
+        stream.parked.clear();
     }
 
     private List<Watcher> takeReady(long compactRevision) {
@@ -149,8 +211,13 @@ final class LaggingWatchers {
             // end, it could be overtaken again and again.
             if (watcher.state == Watcher.State.LAGGING && watcher.nextRevision <= scan.endRevision()) {
                 lagging.remove(watcher);
-                if (!deliver(scan, watcher, header)) {
-                    park(watcher);
+                EventBatches events = scan.eventsFor(watcher);
+                Outcome outcome = deliver(events, scan.endRevision(), watcher, header);
+                if (outcome != Outcome.SENT) {
+                    park(watcher, outcome);
+                } else if (events != null && events.isTooLargeFor(watcher)) {
+                    // Clients react to a compaction by reading the keys again, and then watch from a later revision.
+                    cancel(watcher, watcher.nextRevision + 1, TOO_LARGE);
                 } else if (watcher.nextRevision > acceptedRevision) {
                     metrics.slowWatchers.decrement();
                     watcher.state = Watcher.State.SYNCED;
@@ -162,16 +229,22 @@ final class LaggingWatchers {
         }
     }
 
-    /** Sends a watcher its events of a scan. Returns false if the queue had no room for all of them. */
-    private boolean deliver(HistoryScan scan, Watcher watcher, ResponseHeader header) {
-        for (EventBatches.Batch batch : scan.batchesFor(watcher)) {
-            if (!sender.sendEvents(watcher, batch, header)) {
-                watcher.nextRevision = batch.firstRevision();
-                return false;
+    /** Sends a watcher its events of a scan, as far as there is room, and advances its next revision. */
+    private Outcome deliver(@Nullable EventBatches events, long endRevision, Watcher watcher, ResponseHeader header) {
+        long next = endRevision + 1;
+        if (events != null) {
+            for (EventBatches.Batch batch :
+                    events.of(watcher.variant, watcher.nextRevision, settings.batchRevisionsMax())) {
+                Outcome outcome = sender.sendEvents(watcher, batch, header);
+                if (outcome != Outcome.SENT) {
+                    watcher.nextRevision = batch.firstRevision();
+                    return outcome;
+                }
             }
+            next = Math.min(next, events.unreadRevision(watcher.variant));
         }
-        watcher.nextRevision = scan.endRevision() + 1;
-        return true;
+        watcher.nextRevision = Math.max(watcher.nextRevision, next);
+        return Outcome.SENT;
     }
 
     /**
@@ -193,9 +266,13 @@ final class LaggingWatchers {
     }
 
     private void cancelCompacted(Watcher watcher, long compactRevision) {
+        cancel(watcher, compactRevision, "");
+    }
+
+    private void cancel(Watcher watcher, long compactRevision, String reason) {
         metrics.slowWatchers.decrement();
         metrics.watchers.decrement();
         watcher.state = Watcher.State.COMPACTED;
-        sender.sendCompacted(watcher, compactRevision);
+        sender.sendCompacted(watcher, compactRevision, reason);
     }
 }

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds responses and adds them to the queues of streams. Guarded by the lock of the hub.
@@ -20,11 +22,13 @@ final class ResponseSender {
     private final LongFunction<ResponseHeader> headers;
     private final long fragmentBytes;
     private final WatchMetrics metrics;
+    private final QueueRoom room;
 
     /** Streams with a callback that is due when the lock is released. */
     private List<HubStream> available = List.of();
 
-    ResponseSender(LongFunction<ResponseHeader> headers, WatchSettings settings, WatchMetrics metrics) {
+    ResponseSender(LongFunction<ResponseHeader> headers, WatchSettings settings, WatchMetrics metrics, QueueRoom room) {
+        this.room = room;
         this.headers = headers;
         this.fragmentBytes = settings.fragmentBytes();
         this.metrics = metrics;
@@ -34,20 +38,32 @@ final class ResponseSender {
         return headers.apply(revision);
     }
 
-    /** Sends events to a watcher. Returns false, and sends nothing, if the queue of its stream is full. */
-    boolean sendEvents(Watcher watcher, EventBatches.Batch batch, ResponseHeader header) {
+    /** Result of {@link #sendEvents}. */
+    enum Outcome {
+        SENT,
+        /** The queue of the stream is full. */
+        QUEUE_FULL,
+        /** The memory for all queues is used up. */
+        NO_MEMORY
+    }
+
+    /** Sends events to a watcher if there is room for them. */
+    Outcome sendEvents(Watcher watcher, EventBatches.Batch batch, ResponseHeader header) {
         HubStream stream = watcher.stream;
-        if (!stream.queue.hasRoom()) {
-            return false;
+        if (!stream.queue.hasRoom(batch)) {
+            return Outcome.QUEUE_FULL;
+        }
+        if (batch.holders().get() == 0 && !room.admits(batch.bytes(), stream.live)) {
+            return Outcome.NO_MEMORY;
         }
         if (watcher.fragment) {
-            Fragments.split(header, watcher.id, batch, fragmentBytes).forEach(fragment -> add(stream, fragment));
+            Fragments.split(header, watcher.id, batch, fragmentBytes).forEach(part -> add(stream, part, batch));
         } else {
-            add(stream, Fragments.response(header, watcher.id, false, batch.events()));
+            add(stream, Fragments.response(header, watcher.id, false, batch.events()), batch);
         }
         watcher.idle = false;
         metrics.pendingEvents.add(batch.events().size());
-        return true;
+        return Outcome.SENT;
     }
 
     void sendCreated(HubStream stream, long watchId, long revision) {
@@ -66,10 +82,11 @@ final class ResponseSender {
     /**
      * Cancels a watcher because the events that it still needs are compacted. The header has no revision, as in etcd.
      */
-    void sendCompacted(Watcher watcher, long compactRevision) {
+    void sendCompacted(Watcher watcher, long compactRevision, String reason) {
         add(
                 watcher.stream,
-                new WatchResponse(headers.apply(0), watcher.id, false, true, compactRevision, "", false, Events.EMPTY));
+                new WatchResponse(
+                        headers.apply(0), watcher.id, false, true, compactRevision, reason, false, Events.EMPTY));
     }
 
     /** Sends a progress notification to one watcher. */
@@ -87,7 +104,11 @@ final class ResponseSender {
     }
 
     private void add(HubStream stream, WatchResponse response) {
-        if (stream.queue.add(response)) {
+        add(stream, response, null);
+    }
+
+    private void add(HubStream stream, WatchResponse response, EventBatches.@Nullable Batch batch) {
+        if (stream.queue.add(response, batch)) {
             if (available.isEmpty()) {
                 available = new ArrayList<>();
             }

@@ -5,6 +5,8 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -57,6 +59,10 @@ public final class WatchHub implements Watches {
     private final FaultHandler faults;
     private final StreamOperations operations = new Operations();
     private final WatchMetrics metrics;
+    private final QueueRoom room;
+
+    /** Limit for the events with previous values of one revision and range. */
+    private final long previousBytesMax;
 
     /** Guards everything below, and the state of streams and watchers. Never held during I/O. */
     private final Object lock = new Object();
@@ -85,6 +91,7 @@ public final class WatchHub implements Watches {
      * @param history the history of the store
      * @param headers creates the header of a response from a revision; called with a lock held, must not block
      * @param settings limits and intervals
+     * @param memory counts watchers and their pending responses
      * @param metrics registry for the metrics of the hub
      * @param onWork called on any thread when {@link #catchUp} has work again; must return at once
      * @param faults handles errors that the hub cannot recover from; an exception from the callback of a stream only
@@ -94,6 +101,7 @@ public final class WatchHub implements Watches {
             WatchHistory history,
             LongFunction<ResponseHeader> headers,
             WatchSettings settings,
+            MemoryBudget memory,
             Metrics metrics,
             Runnable onWork,
             FaultHandler faults) {
@@ -102,8 +110,10 @@ public final class WatchHub implements Watches {
         this.onWork = onWork;
         this.faults = faults;
         this.metrics = new WatchMetrics(metrics, this::streamCount);
-        sender = new ResponseSender(headers, settings, this.metrics);
-        lagging = new LaggingWatchers(settings, sender, synced, this.metrics);
+        room = new QueueRoom(memory);
+        previousBytesMax = memory.share(MemoryBudget.Use.WATCHES).limitBytes();
+        sender = new ResponseSender(headers, settings, this.metrics, room);
+        lagging = new LaggingWatchers(settings, sender, synced, this.metrics, room);
         acceptedRevision = history.revision();
         deliveredRevision = acceptedRevision;
     }
@@ -118,9 +128,14 @@ public final class WatchHub implements Watches {
     public HubStream open(Runnable onAvailable) {
         synchronized (lock) {
             long tenth = settings.progressNanos() / 10;
-            long jitter = tenth <= 0 ? 0 : Math.floorMod(streamsOpened++ * 0x9E3779B97F4A7C15L, tenth);
-            HubStream stream =
-                    new HubStream(operations, onAvailable, settings.queueBytesMax(), settings.progressNanos() + jitter);
+            long number = streamsOpened++;
+            long jitter = tenth <= 0 ? 0 : Math.floorMod(number * 0x9E3779B97F4A7C15L, tenth);
+            HubStream stream = new HubStream(
+                    operations,
+                    onAvailable,
+                    new ResponseQueue(settings.queueBytesMax(), room),
+                    number,
+                    settings.progressNanos() + jitter);
             streams.add(stream);
             return stream;
         }
@@ -159,8 +174,9 @@ public final class WatchHub implements Watches {
                 batches.add(group.takeMatched());
             }
         }
+        long readBytes = 0;
         for (int i = 0; i < batches.size(); i++) {
-            batches.get(i).prepare();
+            readBytes = batches.get(i).prepare(revision, readBytes, settings.scanBytesMax(), previousBytesMax);
         }
         synchronized (lock) {
             ResponseHeader header = sender.header(revision);
@@ -197,11 +213,19 @@ public final class WatchHub implements Watches {
             if (watcher.nextRevision > revision) {
                 continue;
             }
+            watcher.stream.live = true;
+            if (batches.unreadRevision(watcher.variant) == revision) {
+                synced.remove(watcher);
+                watcher.nextRevision = revision;
+                addLagging(watcher);
+                continue;
+            }
             for (EventBatches.Batch batch : batches.of(watcher.variant, revision, settings.batchRevisionsMax())) {
-                if (!sender.sendEvents(watcher, batch, header)) {
+                ResponseSender.Outcome outcome = sender.sendEvents(watcher, batch, header);
+                if (outcome != ResponseSender.Outcome.SENT) {
                     synced.remove(watcher);
                     watcher.nextRevision = revision;
-                    lagging.addParked(watcher);
+                    lagging.addParked(watcher, outcome);
                 }
             }
         }
@@ -234,7 +258,7 @@ public final class WatchHub implements Watches {
             scan = lagging.nextScan(history, deliveredRevision);
         }
         if (!scan.isEmpty()) {
-            boolean read = scan.read();
+            boolean read = scan.read(previousBytesMax);
             synchronized (lock) {
                 if (read) {
                     lagging.deliver(scan, deliveredRevision, acceptedRevision);
@@ -387,10 +411,17 @@ public final class WatchHub implements Watches {
             long published = history.revision();
             long first = request.startRevision() == 0 ? published + 1 : request.startRevision();
             Watcher watcher = new Watcher(stream, id, range, request, first);
-            if (stream.watchers.putIfAbsent(id, watcher) != null) {
+            if (stream.watchers.containsKey(id)) {
                 sender.sendRejected(stream, published, "mvcc: duplicate watch ID provided on the WatchStream");
                 return;
             }
+            watcher.stateBytes =
+                    room.tryAddWatcher((long) range.key().length() + range.end().length(), stream.watchers.size());
+            if (watcher.stateBytes == 0) {
+                sender.sendRejected(stream, published, EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
+                return;
+            }
+            stream.watchers.put(id, watcher);
             sender.sendCreated(stream, id, published);
             metrics.watchers.increment();
             // A watcher with a compacted start lags even if that revision is not accepted yet: catchUp cancels it.
@@ -447,6 +478,8 @@ public final class WatchHub implements Watches {
             }
             if (hasRoomAgain) {
                 lagging.addStreamWithRoom(stream);
+            }
+            if (hasRoomAgain || lagging.mayResume()) {
                 onWork.run();
             }
         }
@@ -460,6 +493,7 @@ public final class WatchHub implements Watches {
                 stream.closed = true;
                 streams.remove(stream);
                 awaitingProgress.remove(stream);
+                lagging.remove(stream);
                 // If one removal fails, remove the remaining watchers anyway: the hub would serve them forever.
                 stream.watchers
                         .values()
@@ -470,9 +504,13 @@ public final class WatchHub implements Watches {
                     .close()
                     .forEach(response ->
                             metrics.pendingEvents.add(-response.events().size()));
+            if (lagging.mayResume()) {
+                onWork.run();
+            }
         }
 
         private void remove(Watcher watcher) {
+            room.removeWatcher(watcher.stateBytes);
             switch (watcher.state) {
                 case SYNCED -> synced.remove(watcher);
                 case LAGGING, PARKED -> lagging.remove(watcher);

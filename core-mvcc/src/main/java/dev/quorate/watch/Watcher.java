@@ -26,7 +26,7 @@ final class Watcher {
         SYNCED,
         /** Waits for events from the history. */
         LAGGING,
-        /** Waits for room in the queue of its stream. */
+        /** Waits for room in the queue of its stream, or in the memory of all queues. */
         PARKED,
         /** Was notified that its next revision is compacted. Its id stays in use until it is canceled, as in etcd. */
         COMPACTED,
@@ -47,6 +47,9 @@ final class Watcher {
      * bound that filters out earlier revisions.
      */
     long nextRevision;
+
+    /** Size of its state in the memory budget. */
+    long stateBytes;
 
     State state = State.CANCELED;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
+import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,9 @@ final class WatcherGroup {
     /** Number of watchers that need previous values. */
     private int withPrevious;
 
+    /** Number of those that do not filter out deletions. */
+    private int withPreviousOfDeletes;
+
     /** Events that are not delivered yet; confined to the dispatcher. */
     private List<ChangeEvent> matches = List.of();
 
@@ -29,6 +33,7 @@ final class WatcherGroup {
         watchers.add(watcher);
         if (EventVariant.hasPrevious(watcher.variant)) {
             withPrevious++;
+            withPreviousOfDeletes += EventVariant.includes(watcher.variant, EventType.DELETE) ? 1 : 0;
         }
     }
 
@@ -42,6 +47,7 @@ final class WatcherGroup {
         watcher.group = null;
         if (EventVariant.hasPrevious(watcher.variant)) {
             withPrevious--;
+            withPreviousOfDeletes -= EventVariant.includes(watcher.variant, EventType.DELETE) ? 1 : 0;
         }
     }
 
@@ -58,7 +64,9 @@ final class WatcherGroup {
 
     /** Returns the events added since the last call. */
     EventBatches takeMatched() {
-        EventBatches batches = new EventBatches(matches, withPrevious > 0, withPrevious < watchers.size());
+        EventBatches batches = new EventBatches(
+                matches,
+                new EventBatches.Needs(withPrevious < watchers.size(), withPrevious > 0, withPreviousOfDeletes > 0));
         matches = List.of();
         return batches;
     }

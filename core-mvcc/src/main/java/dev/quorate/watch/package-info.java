@@ -6,9 +6,9 @@
  *
  * <p>A watcher receives exactly the changes of its range from its start revision on: in order, each once, and all
  * changes of a revision together. Pending responses are bounded, and a slow watcher reads the events that it missed
- * from the store. Only compaction can lose events, and then the watcher is canceled with the compact revision. One
- * thread at a time delivers changes; streams may be used from any thread. The package starts no thread and reads no
- * clock.
+ * from the store. Events are lost only by compaction, or if the previous values of one revision exceed the memory for
+ * watches. The watcher is then canceled with a compact revision. One thread at a time delivers changes; streams may be
+ * used from any thread. The package starts no thread and reads no clock.
  *
  * <p>Source: etcd v3.7.1, {@code server/storage/mvcc/watchable_store.go}, {@code server/etcdserver/api/v3rpc/watch.go}.
  */

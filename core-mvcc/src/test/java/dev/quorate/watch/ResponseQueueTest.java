@@ -4,43 +4,48 @@ package dev.quorate.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.watch.EventBatches.Batch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks when the queue is full, and when it wakes up its consumer and its producer. */
 class ResponseQueueTest {
-    private final ResponseQueue queue = new ResponseQueue(1000);
+    private final ResponseQueue queue = new ResponseQueue(1000, new QueueRoom(new MemoryBudget(1 << 30)));
 
-    private static Events events(int bytes) {
-        return Events.ofEncoded(List.of(Bytes.wrap(new byte[bytes])));
+    private static Batch events(int bytes) {
+        return new Batch(Events.ofEncoded(List.of(Bytes.wrap(new byte[bytes]))), bytes, 2);
     }
 
-    private static WatchResponse response(Events events) {
-        return Fragments.response(ResponseHeader.ofRevision(2), 0, false, events);
+    private static WatchResponse response(Batch batch) {
+        return Fragments.response(ResponseHeader.ofRevision(2), 0, false, batch.events());
+    }
+
+    private boolean add(Batch batch) {
+        return queue.add(response(batch), batch);
     }
 
     @Test
     void wakesConsumerOnlyAfterItFoundEmptyQueue() {
-        assertThat(queue.add(response(events(1)))).isTrue();
-        assertThat(queue.add(response(events(1)))).isFalse();
+        assertThat(add(events(1))).isTrue();
+        assertThat(add(events(1))).isFalse();
         queue.take();
         queue.take();
-        assertThat(queue.add(response(events(1))))
-                .as("consumer has not polled again")
-                .isFalse();
+        assertThat(add(events(1))).as("consumer has not polled again").isFalse();
         queue.take();
         assertThat(queue.take().response()).isNull();
-        assertThat(queue.add(response(events(1)))).isTrue();
+        assertThat(add(events(1))).isTrue();
     }
 
     @Test
     void reportsRoomWhenHalfEmptyIfProducerFoundFullQueue() {
         for (int i = 0; i < 4; i++) {
             assertThat(queue.hasRoom()).isTrue();
-            queue.add(response(events(200)));
+            add(events(200));
         }
         assertThat(queue.hasRoom()).isFalse();
         assertThat(queue.take().hasRoomAgain()).isFalse();
@@ -51,11 +56,11 @@ class ResponseQueueTest {
 
     @Test
     void countsSharedEventsOnce() {
-        Events shared = events(600);
-        queue.add(response(shared));
-        queue.add(response(shared));
+        Batch shared = events(600);
+        add(shared);
+        add(shared);
         assertThat(queue.hasRoom()).isTrue();
-        queue.add(response(events(600)));
+        add(events(600));
         assertThat(queue.hasRoom()).isFalse();
         queue.take();
         assertThat(queue.take().hasRoomAgain()).isFalse();
@@ -65,9 +70,9 @@ class ResponseQueueTest {
     @Test
     void closeReturnsPendingResponsesAndIgnoresNewOnes() {
         WatchResponse pending = response(events(2000));
-        queue.add(pending);
+        queue.add(pending, null);
         assertThat(queue.close()).containsExactly(pending);
-        assertThat(queue.add(response(events(1)))).isFalse();
+        assertThat(add(events(1))).isFalse();
         assertThat(queue.take().response()).isNull();
         assertThat(queue.hasRoom()).isTrue();
     }

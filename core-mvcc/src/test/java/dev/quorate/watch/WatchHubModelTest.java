@@ -4,6 +4,8 @@ package dev.quorate.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.EventType;
@@ -44,9 +46,11 @@ class WatchHubModelTest {
     private @Nullable StoreFixture store;
 
     private int batchRevisionsMax;
+    private MemoryBudget memory = new MemoryBudget(1L << 30);
+    private int valueLengthMax = 40;
 
     private final class Client {
-        final WatchModel model = new WatchModel(history, batchRevisionsMax);
+        final WatchModel model = new WatchModel(history, batchRevisionsMax, share().limitBytes());
         final HubStream stream;
         boolean available;
 
@@ -76,6 +80,28 @@ class WatchHubModelTest {
         run(9000, 40, true);
     }
 
+    /** The share holds only a few responses, and the previous values of some revisions exceed it. */
+    @Test
+    void everyWatcherReceivesItsEventsOrAnEndWithTinyShare() {
+        long refusals = 0;
+        for (long seed = 1; seed <= 40; seed++) {
+            WatchHubModelTest test = new WatchHubModelTest();
+            test.memory = new MemoryBudget(400_000);
+            test.valueLengthMax = 12_000;
+            try {
+                test.run(new Random(seed));
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError("seed " + seed, failure);
+            }
+            refusals += test.share().refusals();
+        }
+        assertThat(refusals).isPositive();
+    }
+
+    private MemoryShare share() {
+        return memory.share(MemoryBudget.Use.WATCHES);
+    }
+
     private static void run(long firstSeed, int runs, boolean real) {
         for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
             try {
@@ -95,18 +121,22 @@ class WatchHubModelTest {
         published.clear();
         batchRevisionsMax = 1 + random.nextInt(4);
         WatchSettings settings = new WatchSettings(
-                500 + random.nextInt(2000),
+                500 + random.nextInt(50 * valueLengthMax),
                 random.nextBoolean() ? 150 : 1_000_000,
                 batchRevisionsMax,
                 1 + random.nextInt(6),
                 1 + random.nextInt(300),
                 100);
-        WatchHub hub = new WatchHub(source(), ResponseHeader::ofRevision, settings, Metrics.NONE, () -> {}, cause -> {
-            throw new AssertionError(cause);
-        });
+        WatchHub hub =
+                new WatchHub(source(), ResponseHeader::ofRevision, settings, memory, Metrics.NONE, () -> {}, cause -> {
+                    throw new AssertionError(cause);
+                });
         clients.add(new Client(hub));
         for (int step = 0; step < STEPS; step++) {
             step(hub, random, step);
+            // One response beyond the limit: four changes with their previous values.
+            // Responses without events are limited only by the transports.
+            assertThat(share().usedBytes()).isBetween(0L, share().limitBytes() + 8L * valueLengthMax + 40_000);
         }
         published.clear();
         hub.onRestored(source());
@@ -118,11 +148,15 @@ class WatchHubModelTest {
                 }
             }
         }
+        assertThat(share().usedBytes()).isZero();
+        clients.forEach(client -> client.stream.close());
+        assertThat(memory.share(MemoryBudget.Use.CONNECTIONS).usedBytes()).isZero();
     }
 
     private void drain(WatchHub hub) {
         boolean more = true;
-        while (more) {
+        for (int round = 0; more; round++) {
+            assertThat(round).as("rounds until all watchers have caught up").isLessThan(200_000);
             more = hub.catchUp();
             for (Client client : clients) {
                 if (client.available) {
@@ -189,7 +223,7 @@ class WatchHubModelTest {
     private void commit(Random random) {
         Map<String, String> puts = new TreeMap<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
-            String value = random.nextInt(3) == 0 ? "" : "v".repeat(1 + random.nextInt(40));
+            String value = random.nextInt(3) == 0 ? "" : "v".repeat(1 + random.nextInt(valueLengthMax));
             puts.put(key(random), value);
         }
         RevisionChanges changes = history.commit(puts);

@@ -4,6 +4,7 @@ package dev.quorate.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
@@ -34,6 +35,7 @@ class WatchHubTest {
                 history,
                 revision -> new ResponseHeader(11, 22, revision, 33),
                 settings,
+                new MemoryBudget(1L << 32),
                 Metrics.NONE,
                 () -> calls.add("work"),
                 failures::add);

@@ -4,6 +4,7 @@ package dev.quorate.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -36,6 +37,7 @@ class WatchHubThreadsTest {
                 history,
                 ResponseHeader::ofRevision,
                 new WatchSettings(4000, 1 << 20, 50, 100, 4000, 1000),
+                new MemoryBudget(1L << 30),
                 Metrics.NONE,
                 () -> {},
                 cause -> failure.compareAndSet(null, cause));

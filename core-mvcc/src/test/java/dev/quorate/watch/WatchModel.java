@@ -29,6 +29,7 @@ final class WatchModel {
 
     private final FakeHistory history;
     private final int batchRevisionsMax;
+    private final long shareBytes;
 
     /** Create requests without a response, in order. */
     private final List<WatchCreateRequest> pendingRequests = new ArrayList<>();
@@ -60,6 +61,11 @@ final class WatchModel {
     }
 
     WatchModel(FakeHistory history, int batchRevisionsMax) {
+        this(history, batchRevisionsMax, Long.MAX_VALUE);
+    }
+
+    WatchModel(FakeHistory history, int batchRevisionsMax, long shareBytes) {
+        this.shareBytes = shareBytes;
         this.history = history;
         this.batchRevisionsMax = batchRevisionsMax;
     }
@@ -117,6 +123,10 @@ final class WatchModel {
             assertThat(response.compactRevision()).isZero();
             return;
         }
+        if (shareBytes < 100_000 && response.canceled()) {
+            assertThat(response.cancelReason()).isEqualTo("etcdserver: too many requests");
+            return;
+        }
         assertThat(response.canceled()).isFalse();
         assertThat(response.cancelReason()).isEmpty();
         assertThat(watchers).doesNotContainKey(response.watchId());
@@ -129,7 +139,25 @@ final class WatchModel {
         watchers.put(response.watchId(), watcher);
     }
 
+    /** Checks that a watcher has missed nothing before a revision that really exceeds the share. */
+    private void takeTooLarge(WatchResponse response, WatcherState watcher) {
+        long revision = response.compactRevision() - 1;
+        assertThat(watcher.request.prevKv()).isTrue();
+        assertThat(expected(watcher, revision - 1)).isEmpty();
+        long bytes = 0;
+        for (Change change : history.all.get((int) revision - 2).changes()) {
+            Bytes before = history.recordEver(change.key(), revision - 1);
+            bytes += 16 + change.record().length() + (before == null ? 0 : before.length());
+        }
+        assertThat(bytes).isGreaterThan(shareBytes);
+        watcher.ended = true;
+    }
+
     private void takeCanceled(WatchResponse response, WatcherState watcher) {
+        if (response.cancelReason().contains("previous values")) {
+            takeTooLarge(response, watcher);
+            return;
+        }
         assertThat(response.cancelReason()).isEmpty();
         assertThat(response.events()).isEmpty();
         if (response.compactRevision() != 0) {

@@ -62,6 +62,17 @@ public interface WatchStream extends AutoCloseable {
     @Nullable
     WatchResponse poll();
 
+    /**
+     * Returns the approximate size of the response that {@link #poll} would return. A transport asks before it polls,
+     * so that it encodes a response only when it has room for it.
+     *
+     * @return size in bytes; 0 if the queue is empty or the size is unknown
+     */
+    @API(status = API.Status.INTERNAL)
+    default long nextBytes() {
+        return 0;
+    }
+
     /** Cancels all watchers and discards pending responses. */
     @Override
     void close();

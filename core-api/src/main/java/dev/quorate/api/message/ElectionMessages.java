@@ -267,4 +267,15 @@ public final class ElectionMessages {
         }
         return new Leader(name, key, revision, lease);
     }
+
+    /**
+     * Returns an upper bound of the encoded size.
+     *
+     * @param response the message
+     * @return size in bytes
+     */
+    public static int sizeMax(LeaderResponse response) {
+        KeyValue leader = response.kv();
+        return 128 + leader.key().length() + leader.value().length();
+    }
 }

@@ -32,6 +32,14 @@ public interface HttpEndpoint {
     String CALLS_ATTRIBUTE = "dev.quorate.calls";
 
     /**
+     * Name of the channel attribute with a {@link Runnable} that closes the socket of the client and discards unsent
+     * bytes. If it is set, the endpoint may also write a {@code CompletableFuture} to the channel, which the relay
+     * completes when it has written everything before it to the socket.
+     */
+    @API(status = API.Status.INTERNAL)
+    String ABORT_ATTRIBUTE = "dev.quorate.abort";
+
+    /**
      * Starts to listen on a local address, and on the same address with {@link #HTTP2_SUFFIX}.
      *
      * @param localAddress name of an address inside the JVM; not a network address

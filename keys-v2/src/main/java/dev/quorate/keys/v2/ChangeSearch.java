@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,18 +38,34 @@ final class ChangeSearch implements AutoCloseable {
     /** The member does not answer a progress request while a watcher is behind, so it is repeated. */
     private static final Executor LATER = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
+    /** Longest pause of a search that has found no memory. Searches pause for different times. */
+    private static final int PAUSE_MILLIS_MAX = 400;
+
+    /** Estimated size of a decoded event without its keys and values. */
+    private static final int EVENT_BYTES = 256;
+
     private final Watches watches;
+    private final QueueRoom room;
     private final List<KeyRange> ranges;
 
     // Guarded by this object.
     private @Nullable WatchStream stream;
     private @Nullable CompletableFuture<Changes> requested;
+    private @Nullable RuntimeException failure;
     private boolean running;
     private boolean runAgain;
     private boolean closed;
+    private boolean paused;
+    private long heldBytes;
 
     // Used by one run at a time.
     private final TreeMap<Long, List<Event>> found = new TreeMap<>();
+    private final Map<Long, Long> foundBytes = new HashMap<>();
+
+    /** Size of the changes that were returned last. The caller holds them until it requests the next ones. */
+    private long returnedBytes;
+
+    private boolean returnedAny;
     private long nextRevision;
     private long completeRevision;
     private long droppedFrom = Long.MAX_VALUE;
@@ -57,8 +78,9 @@ final class ChangeSearch implements AutoCloseable {
      */
     record Changes(long revision, List<Event> events) {}
 
-    ChangeSearch(Watches watches, List<KeyRange> ranges, long fromRevision) {
+    ChangeSearch(Watches watches, QueueRoom room, List<KeyRange> ranges, long fromRevision) {
         this.watches = watches;
+        this.room = room;
         this.ranges = ranges;
         this.nextRevision = fromRevision;
     }
@@ -67,6 +89,9 @@ final class ChangeSearch implements AutoCloseable {
     CompletableFuture<Changes> next() {
         CompletableFuture<Changes> result = new CompletableFuture<>();
         synchronized (this) {
+            if (failure != null) {
+                return CompletableFuture.failedFuture(failure);
+            }
             requested = result;
         }
         run();
@@ -96,12 +121,12 @@ final class ChangeSearch implements AutoCloseable {
         return running;
     }
 
-    /** Returns the stream, and opens it first if needed; null if the search is closed. */
+    /** Returns the stream, and opens it first if needed; null if the search is closed or paused. */
     private @Nullable WatchStream source() {
         WatchStream opened;
         synchronized (this) {
-            if (closed || stream != null) {
-                return closed ? null : stream;
+            if (closed || paused || stream != null) {
+                return stream;
             }
             opened = watches.open(this::run);
             stream = opened;
@@ -121,21 +146,52 @@ final class ChangeSearch implements AutoCloseable {
             if (response.watchId() < 0) {
                 completeRevision = Math.max(completeRevision, response.header().revision());
             }
-            for (Event event : response.events()) {
-                add(event);
+            List<Bytes> encoded = response.events().encoded();
+            long responseBytes = WatchMessages.sizeMax(response);
+            for (int i = 0; i < encoded.size(); i++) {
+                add(response.events().get(i), EVENT_BYTES + encoded.get(i).length(), responseBytes);
             }
         }
     }
 
-    private void add(Event event) {
+    private void add(Event event, long bytes, long responseBytes) {
         long revision = event.kv().modRevision();
         if (revision < nextRevision || revision >= droppedFrom) {
             return;
         }
+        if (!found.containsKey(revision)) {
+            if (!found.isEmpty() && (found.size() >= REVISIONS_MAX || !room.mayGrow(held(), bytes))) {
+                dropFrom(found.lastKey() < revision ? revision : found.higherKey(revision));
+            }
+            if (found.isEmpty() && !room.admits(responseBytes, returnedAny)) {
+                dropFrom(revision);
+            }
+            if (revision >= droppedFrom) {
+                return;
+            }
+        }
         found.computeIfAbsent(revision, first -> new ArrayList<>()).add(event);
-        if (found.size() > REVISIONS_MAX) {
-            droppedFrom = found.lastKey();
-            found.remove(droppedFrom);
+        foundBytes.merge(revision, bytes, Long::sum);
+        hold(bytes);
+    }
+
+    /** Discards the revisions from one on. They are read again from history. */
+    private void dropFrom(long revision) {
+        droppedFrom = revision;
+        while (!found.isEmpty() && found.lastKey() >= revision) {
+            hold(-Objects.requireNonNull(foundBytes.remove(found.lastKey())));
+            found.pollLastEntry();
+        }
+    }
+
+    private synchronized long held() {
+        return heldBytes;
+    }
+
+    private synchronized void hold(long bytes) {
+        if (!closed) {
+            heldBytes += bytes;
+            room.take(bytes);
         }
     }
 
@@ -150,6 +206,8 @@ final class ChangeSearch implements AutoCloseable {
                 requested = null;
             }
         }
+        hold(-returnedBytes);
+        returnedBytes = 0;
         if (found.isEmpty()) {
             if (droppedFrom != Long.MAX_VALUE) {
                 restart(source);
@@ -157,6 +215,8 @@ final class ChangeSearch implements AutoCloseable {
         } else if (found.firstKey() <= completeRevision) {
             Map.Entry<Long, List<Event>> first = Objects.requireNonNull(found.pollFirstEntry());
             nextRevision = first.getKey() + 1;
+            returnedBytes = Objects.requireNonNull(foundBytes.remove(first.getKey()));
+            returnedAny = true;
             result.complete(new Changes(first.getKey(), first.getValue()));
         } else {
             source.requestProgress();
@@ -170,23 +230,42 @@ final class ChangeSearch implements AutoCloseable {
         completeRevision = 0;
         synchronized (this) {
             stream = null;
-            runAgain = true;
+            paused = true;
         }
         ended.close();
+        resume();
+    }
+
+    private void resume() {
+        synchronized (this) {
+            if (!closed && !room.hasRoom(returnedAny)) {
+                long millis = 1L + Math.floorMod(System.identityHashCode(this), PAUSE_MILLIS_MAX);
+                CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(this::resume);
+                return;
+            }
+            paused = false;
+        }
+        run();
     }
 
     private void fail(WatchResponse response) {
+        RuntimeException cause = response.cancelReason().equals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text())
+                ? EtcdError.REQUEST_TOO_MANY_REQUESTS.exception()
+                : new KeyException(
+                        KeyError.HISTORY_CLEARED,
+                        "the requested history has been cleared [" + response.compactRevision() + "/" + nextRevision
+                                + "]",
+                        response.header().revision());
         CompletableFuture<Changes> result;
         synchronized (this) {
+            failure = cause;
             result = requested;
             requested = null;
         }
         close();
         if (result != null) {
-            result.completeExceptionally(new KeyException(
-                    KeyError.HISTORY_CLEARED,
-                    "the requested history has been cleared [" + response.compactRevision() + "/" + nextRevision + "]",
-                    response.header().revision()));
+            result.completeExceptionally(cause);
         }
     }
 
@@ -194,6 +273,7 @@ final class ChangeSearch implements AutoCloseable {
     public void close() {
         WatchStream ended;
         synchronized (this) {
+            hold(-heldBytes);
             closed = true;
             ended = stream;
             stream = null;

@@ -353,7 +353,7 @@ public final class KeySpace {
                     .thenCompose(permitted -> {
                         NodeWatch.Scope scope =
                                 new NodeWatch.Scope(node, recursive, !recursive || permissions.mayRead(file));
-                        return NodeWatch.open(caller, leases, scope, fromIndex);
+                        return NodeWatch.open(caller, leases, state.watchRoom, scope, fromIndex);
                     });
         });
     }

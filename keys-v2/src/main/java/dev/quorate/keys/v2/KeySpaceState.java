@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.QueueRoom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -13,6 +15,9 @@ public final class KeySpaceState {
     private final LongSupplier wallMillis;
     /** Memory of the listings that are being read or sent. */
     final MemoryShare listings;
+
+    /** Memory of the changes that watches have found. */
+    final QueueRoom watchRoom;
 
     final AtomicInteger leaseCounter = new AtomicInteger();
 
@@ -29,9 +34,19 @@ public final class KeySpaceState {
      * Creates the state.
      *
      * @param wallMillis returns the time in milliseconds since 1970-01-01 UTC
-     * @param listings share for responses
+     * @param memory counts listings and the changes of watches
      */
+    public KeySpaceState(LongSupplier wallMillis, MemoryBudget memory) {
+        this(wallMillis, memory.share(MemoryBudget.Use.RESPONSES), new QueueRoom(memory));
+    }
+
+    /** Creates the state with a share for listings, and a budget of its own for watches. */
     public KeySpaceState(LongSupplier wallMillis, MemoryShare listings) {
+        this(wallMillis, listings, new QueueRoom(MemoryBudget.ofJvm()));
+    }
+
+    private KeySpaceState(LongSupplier wallMillis, MemoryShare listings, QueueRoom watchRoom) {
+        this.watchRoom = watchRoom;
         this.wallMillis = wallMillis;
         this.listings = listings;
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyRange;
@@ -16,11 +17,12 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.text.FailureText;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +42,29 @@ final class ClientWatches implements WatchStream {
     /** A watcher leaves the shared one when the queue is longer; the queue exceeds this by one response at most. */
     private static final long QUEUE_BYTES_MAX = 8 << 20;
 
+    /** Estimated size of a response without its events. */
+    private static final int RESPONSE_BYTES = 128;
+
+    private record Queued(WatchResponse response, @Nullable WatchBatch batch) {}
+
     private final SharedWatches shared;
+    private final QueueRoom room;
     private final Caller caller;
     private final Kv kv;
     private final Timer timer;
     private final Runnable onAvailable;
-    private final Queue<WatchResponse> queue = new ArrayDeque<>(); // guarded by this, like the fields below
+    private final Queue<Queued> queue = new ArrayDeque<>(); // guarded by this, like the fields below
     private final Map<Long, Watcher> watchers = new HashMap<>();
-    private final List<Watcher> paused = new ArrayList<>();
+    private final Set<Watcher> paused = new LinkedHashSet<>();
     private long queueBytes;
     private long nextId;
     private int creations;
     private CompletableFuture<?> lastCreation = CompletableFuture.completedFuture(null);
     private boolean closed;
+    private boolean resumeScheduled;
+
+    /** Whether it has received events after a watcher was created. Such streams get memory first. */
+    private boolean live;
 
     /**
      * Opens a stream.
@@ -65,6 +77,7 @@ final class ClientWatches implements WatchStream {
      */
     ClientWatches(SharedWatches shared, Caller caller, Kv kv, Timer timer, Runnable onAvailable) {
         this.shared = shared;
+        this.room = shared.room();
         this.caller = caller;
         this.kv = kv;
         this.timer = timer;
@@ -80,11 +93,14 @@ final class ClientWatches implements WatchStream {
             refuse("");
         } else {
             synchronized (this) {
-                if (creations < CREATIONS_MAX) {
+                long keyBytes = (long) request.range().key().length()
+                        + request.range().end().length();
+                long bytes = creations < CREATIONS_MAX ? room.tryAddWatcher(keyBytes, watchers.size() + creations) : 0;
+                if (bytes > 0) {
                     creations++;
                     lastCreation = lastCreation
                             .thenCompose(before -> checkPermission(request.range()))
-                            .handle((header, failure) -> created(request, header, failure));
+                            .handle((header, failure) -> created(request, bytes, header, failure));
                     return;
                 }
             }
@@ -133,10 +149,13 @@ final class ClientWatches implements WatchStream {
     }
 
     private @Nullable Void created(
-            WatchCreateRequest request, @Nullable ResponseHeader header, @Nullable Throwable failure) {
+            WatchCreateRequest request, long stateBytes, @Nullable ResponseHeader header, @Nullable Throwable failure) {
         Watcher watcher;
         synchronized (this) {
             creations--;
+            if (closed || header == null) {
+                room.removeWatcher(stateBytes);
+            }
             if (closed) {
                 return null;
             }
@@ -146,7 +165,7 @@ final class ClientWatches implements WatchStream {
                 long id = request.watchId() > 0 && !watchers.containsKey(request.watchId())
                         ? request.watchId()
                         : freeId();
-                watcher = new Watcher(id, request, header);
+                watcher = new Watcher(id, request, header, stateBytes);
                 watchers.put(id, watcher);
             }
         }
@@ -154,7 +173,11 @@ final class ClientWatches implements WatchStream {
             refuse(failure == null ? "" : FailureText.of(EtcdException.causeOf(failure)));
         } else {
             offer(new WatchResponse(header, watcher.id, true, false, 0, "", false, Events.EMPTY));
-            shared.join(watcher.target, watcher);
+            if (watcher.nextRevision > watcher.createdRevision || room.hasRoom(false)) {
+                shared.join(watcher.target, watcher);
+            } else {
+                pause(watcher);
+            }
         }
         return null;
     }
@@ -174,7 +197,7 @@ final class ClientWatches implements WatchStream {
     public void cancel(long watchId) {
         Watcher watcher;
         synchronized (this) {
-            watcher = watchers.remove(watchId);
+            watcher = remove(watchId);
         }
         if (watcher != null) {
             watcher.open = false;
@@ -183,37 +206,99 @@ final class ClientWatches implements WatchStream {
         }
     }
 
+    private synchronized @Nullable Watcher remove(long watchId) {
+        Watcher watcher = watchers.remove(watchId);
+        if (watcher != null) {
+            room.removeWatcher(watcher.stateBytes);
+            paused.remove(watcher);
+        }
+        return watcher;
+    }
+
     /** Does nothing, as in etcd: clients of a proxy get progress notifications, but cannot request them. */
     @Override
     public void requestProgress() {}
 
     private void offer(WatchResponse response) {
+        offer(response, null);
+    }
+
+    private void offer(WatchResponse response, @Nullable WatchBatch batch) {
         synchronized (this) {
             if (closed) {
                 return;
             }
-            queue.add(response);
+            queue.add(new Queued(response, batch));
             queueBytes += WatchMessages.sizeMax(response);
+            room.take(RESPONSE_BYTES + (batch != null && batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0));
         }
         onAvailable.run();
+    }
+
+    private synchronized WatchResponse removeFirst() {
+        Queued first = queue.remove();
+        WatchBatch batch = first.batch;
+        queueBytes -= WatchMessages.sizeMax(first.response);
+        room.release(RESPONSE_BYTES + (batch != null && batch.holders().decrementAndGet() == 0 ? batch.bytes() : 0));
+        return first.response;
+    }
+
+    @Override
+    public synchronized long nextBytes() {
+        Queued first = queue.peek();
+        return first == null ? 0 : WatchMessages.sizeMax(first.response);
     }
 
     @Override
     public @Nullable WatchResponse poll() {
         WatchResponse next;
-        List<Watcher> resumed = List.of();
         synchronized (this) {
-            next = queue.poll();
-            if (next != null) {
-                queueBytes -= WatchMessages.sizeMax(next);
-            }
-            if (queue.isEmpty() && !paused.isEmpty()) {
-                resumed = List.copyOf(paused);
-                paused.clear();
+            next = queue.isEmpty() ? null : removeFirst();
+            if (paused.isEmpty() || resumeScheduled) {
+                return next;
             }
         }
-        resumed.forEach(watcher -> shared.join(watcher.target, watcher));
+        resume();
         return next;
+    }
+
+    private synchronized void pause(Watcher watcher) {
+        paused.add(watcher);
+        if (queue.isEmpty()) {
+            resumeLater();
+        }
+    }
+
+    /** Streams wait for different times, so that they do not all request events at once. */
+    private synchronized void resumeLater() {
+        if (!resumeScheduled && !closed) {
+            resumeScheduled = true;
+            Runnable retry = () -> {
+                synchronized (this) {
+                    resumeScheduled = false;
+                }
+                resume();
+            };
+            timer.schedule(retry, 1 + Math.floorMod(System.identityHashCode(this), RETRY_MILLIS));
+        }
+    }
+
+    /** Lets the paused watchers continue once the client has read everything and there is memory for more. */
+    private void resume() {
+        List<Watcher> resumed;
+        synchronized (this) {
+            if (!queue.isEmpty() || paused.isEmpty()) {
+                return;
+            }
+            if (!room.hasRoom(live)) {
+                room.countRefusal();
+                resumeLater();
+                return;
+            }
+            resumed = List.copyOf(paused);
+            paused.clear();
+        }
+        resumed.forEach(watcher -> shared.join(watcher.target, watcher));
     }
 
     @Override
@@ -222,8 +307,10 @@ final class ClientWatches implements WatchStream {
         synchronized (this) {
             closed = true;
             open = List.copyOf(watchers.values());
-            watchers.clear();
-            queue.clear();
+            open.forEach(watcher -> remove(watcher.id));
+            while (!queue.isEmpty()) {
+                removeFirst();
+            }
         }
         for (Watcher watcher : open) {
             watcher.open = false;
@@ -235,12 +322,16 @@ final class ClientWatches implements WatchStream {
         private final long id;
         private final WatchTarget target;
         private final boolean progress;
+        private final long stateBytes;
+        private final long createdRevision;
         private volatile long nextRevision; // changed by one shared watcher at a time
         private volatile ResponseHeader lastHeader;
         private volatile boolean open = true;
 
-        Watcher(long id, WatchCreateRequest request, ResponseHeader header) {
+        Watcher(long id, WatchCreateRequest request, ResponseHeader header, long stateBytes) {
             this.id = id;
+            this.stateBytes = stateBytes;
+            this.createdRevision = header.revision();
             this.target = WatchTarget.of(caller, request);
             this.progress = request.progressNotify();
             this.nextRevision = request.startRevision() > 0 ? request.startRevision() : header.revision() + 1;
@@ -261,9 +352,7 @@ final class ClientWatches implements WatchStream {
         public boolean receive(WatchBatch batch) {
             WatchResponse response = batch.response();
             if (response.canceled()) {
-                synchronized (ClientWatches.this) {
-                    watchers.remove(id);
-                }
+                remove(id);
                 open = false;
                 offer(addressed(response, Events.EMPTY));
                 return false;
@@ -277,14 +366,17 @@ final class ClientWatches implements WatchStream {
                 return true;
             }
             synchronized (ClientWatches.this) {
-                if (queueBytes > QUEUE_BYTES_MAX) {
-                    paused.add(this);
+                live |= batch.first() > createdRevision;
+                if (queueBytes > QUEUE_BYTES_MAX
+                        || !room.mayGrow(queueBytes, batch.bytes())
+                        || (batch.holders().get() == 0 && !room.admits(batch.bytes(), live))) {
+                    pause(this);
                     return false;
                 }
             }
             nextRevision = Math.max(nextRevision, batch.next());
             lastHeader = response.header();
-            offer(addressed(response, events));
+            offer(addressed(response, events), batch);
             return true;
         }
 

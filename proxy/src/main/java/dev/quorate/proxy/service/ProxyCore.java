@@ -16,6 +16,7 @@ import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.platform.Metrics;
@@ -119,7 +120,7 @@ public final class ProxyCore implements ProxyServices {
                 cache,
                 leasing,
                 measured,
-                new SharedWatches(upstream, timer, measured),
+                new SharedWatches(upstream, timer, measured, new QueueRoom(memory)),
                 new ClusterHealth(upstream.kv(anonymous), leader),
                 registry,
                 self,

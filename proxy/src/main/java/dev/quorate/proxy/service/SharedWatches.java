@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.service;
 
+import dev.quorate.api.memory.QueueRoom;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -8,15 +9,22 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SharedWatches {
     private final Upstream upstream;
     private final Timer timer;
+    private final QueueRoom room;
     private final ProxyMetrics metrics;
     private final Map<WatchTarget, WatchGroup> groups = new ConcurrentHashMap<>();
 
-    SharedWatches(Upstream upstream, Timer timer, ProxyMetrics metrics) {
+    SharedWatches(Upstream upstream, Timer timer, ProxyMetrics metrics, QueueRoom room) {
+        this.room = room;
         this.upstream = upstream;
         this.timer = timer;
         this.metrics = metrics;
         metrics.watchWatchers(
                 () -> groups.values().stream().mapToInt(WatchGroup::shared).sum());
+    }
+
+    /** Returns the memory for the watchers and queues of all clients. */
+    QueueRoom room() {
+        return room;
     }
 
     /** Starts to pass events to a receiver. Does nothing if it is no longer open. */

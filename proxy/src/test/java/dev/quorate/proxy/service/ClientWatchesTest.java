@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
@@ -20,7 +22,9 @@ class ClientWatchesTest {
 
     private final FakeUpstream member = new FakeUpstream();
     private final FakeTimer timer = new FakeTimer();
-    private final SharedWatches shared = new SharedWatches(member, timer, new ProxyMetrics(Metrics.NONE));
+    private final MemoryBudget memory = new MemoryBudget(2000L << 20);
+    private final SharedWatches shared =
+            new SharedWatches(member, timer, new ProxyMetrics(Metrics.NONE), new QueueRoom(memory));
 
     private ClientWatches client(String token) {
         Caller caller = Caller.client(token, "", "");
@@ -143,6 +147,16 @@ class ClientWatchesTest {
         }
         assertThat(received(slow)).hasSize(20 - first.size()).endsWith(30L);
         assertThat(member.open()).hasSize(1);
+    }
+
+    @Test
+    void countsSharedEventsOnceAndReturnsAllMemory() {
+        List<ClientWatches> unread = List.of(watching(REQUEST), watching(REQUEST), watching(REQUEST));
+        member.watches.get(0).put(11, 1 << 20);
+        assertThat(memory.share(MemoryBudget.Use.WATCHES).usedBytes()).isBetween(1L << 20, 2L << 20);
+        unread.forEach(ClientWatches::close);
+        assertThat(memory.share(MemoryBudget.Use.WATCHES).usedBytes()).isZero();
+        assertThat(memory.share(MemoryBudget.Use.CONNECTIONS).usedBytes()).isZero();
     }
 
     @Test

@@ -79,6 +79,11 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
         }
 
         @Override
+        public long nextBytes() {
+            return stream.nextBytes();
+        }
+
+        @Override
         public void close() {
             stream.close();
         }

@@ -4,6 +4,7 @@ package dev.quorate.server.app;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.platform.Metrics;
@@ -93,10 +94,12 @@ public final class Member {
                         history,
                         headers::at,
                         WatchSettings.of(settings.requestBytesMax(), settings.watchProgressNanos()),
+                        environment.memory(),
                         environment.metrics(),
                         wake,
                         environment.faults()),
-                history);
+                history,
+                environment.memory().share(MemoryBudget.Use.WATCHES));
         stalledWorkers = new StalledWorkers(environment.clock());
         stalledWorkers.watch("watch_dispatcher", watches);
         waits = new AppliedWaits(settings.requestTimeoutMillis());

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.app;
 
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.RevisionChanges;
 import dev.quorate.watch.WatchHistory;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * hub or storage fails; exceptions from the callbacks of watch streams do not reach it.
  */
 final class WatchDispatcher implements Runnable, Executor {
-    /** The queue is full beyond this size. It exceeds it by at most one batch of the apply thread. */
+    /** Upper limit of {@link #bytesMax}. */
     private static final long BYTES_MAX = 16 << 20;
 
     /** Estimated size of a change without its record. */
@@ -30,6 +31,11 @@ final class WatchDispatcher implements Runnable, Executor {
 
     private final WatchHub hub;
     private final WatchHistory history;
+    private final MemoryShare share;
+
+    /** The queue is full beyond this size. It exceeds it by at most one revision. */
+    private final long bytesMax;
+
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private List<RevisionChanges> queue = new ArrayList<>();
     private long queuedBytes;
@@ -38,7 +44,9 @@ final class WatchDispatcher implements Runnable, Executor {
     private volatile boolean stopped;
     private volatile @Nullable Thread dispatcher;
 
-    WatchDispatcher(Function<Runnable, WatchHub> hub, WatchHistory history) {
+    WatchDispatcher(Function<Runnable, WatchHub> hub, WatchHistory history, MemoryShare share) {
+        this.share = share;
+        this.bytesMax = Math.min(BYTES_MAX, share.limitBytes() / 8);
         this.history = history;
         this.hub = hub.apply(this::wake);
     }
@@ -51,14 +59,16 @@ final class WatchDispatcher implements Runnable, Executor {
         boolean first;
         synchronized (this) {
             first = queue.isEmpty();
-            if (queuedBytes > BYTES_MAX) {
-                gap = true;
-            } else {
-                for (RevisionChanges change : changes) {
-                    queue.add(change);
-                    queuedBytes += sizeOf(change);
+            long before = queuedBytes;
+            for (RevisionChanges change : changes) {
+                if (queuedBytes > bytesMax) {
+                    gap = true;
+                    break;
                 }
+                queue.add(change);
+                queuedBytes += sizeOf(change);
             }
+            share.take(queuedBytes - before);
         }
         if (first) {
             wake();
@@ -126,6 +136,7 @@ final class WatchDispatcher implements Runnable, Executor {
             task.run();
         }
         List<RevisionChanges> taken;
+        long takenBytes;
         boolean missed;
         synchronized (this) {
             taken = queue;
@@ -134,11 +145,13 @@ final class WatchDispatcher implements Runnable, Executor {
                 return;
             }
             queue = new ArrayList<>();
+            takenBytes = queuedBytes;
             queuedBytes = 0;
             gap = false;
         }
         if (!taken.isEmpty()) {
             hub.onCommitted(taken);
+            share.release(takenBytes);
         }
         if (missed) {
             hub.onRestored(history);

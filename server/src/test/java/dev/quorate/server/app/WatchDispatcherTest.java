@@ -32,7 +32,7 @@ class WatchDispatcherTest {
         WatchStream stream = test.services().watches().open(() -> {});
         stream.create(WatchCreateRequest.of(KeyRange.single(KEY)));
         assertThat(storageCallsToDeliver(stream, 20)).isPositive();
-        assertThat(storageCallsToDeliver(stream, 10)).isZero();
+        assertThat(storageCallsToDeliver(stream, 1)).isZero();
     }
 
     /** Writes the key before and after large values while the dispatcher pauses. Checks that both events arrive. */

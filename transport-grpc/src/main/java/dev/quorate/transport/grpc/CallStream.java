@@ -47,7 +47,10 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
 
     /** Returns a timeout that resets this stream. */
     ReaderTimeout timeout(ResponseMemory memory) {
-        return new ReaderTimeout(memory, task -> channel.eventLoop().schedule(task, 1, TimeUnit.SECONDS), this::reset);
+        return new ReaderTimeout(
+                memory,
+                task -> channel.eventLoop().schedule(task, 1, TimeUnit.SECONDS),
+                () -> reset(Http2Error.ENHANCE_YOUR_CALM));
     }
 
     /** Queues DATA frames. The future completes when they are written to the socket. */
@@ -60,14 +63,19 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
         return http2.encoder().writeData(context, id, data, 0, false, context.newPromise());
     }
 
-    /** Cancels the call and discards its unsent frames. Clients report {@code RESOURCE_EXHAUSTED}. */
-    private void reset() {
+    /**
+     * Cancels the call and discards its unsent frames. Clients report {@code ENHANCE_YOUR_CALM} as
+     * {@code RESOURCE_EXHAUSTED}.
+     *
+     * @return completes when the reset is written to the socket
+     */
+    ChannelFuture reset(Http2Error error) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
         Http2Stream stream = http2.connection().stream(id);
         if (context == null || stream == null) {
-            return;
+            return channel.newSucceededFuture();
         }
-        http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+        ChannelFuture sent = http2.resetStream(context, id, error.code(), context.newPromise());
         try {
             http2.decoder().frameListener().onRstStreamRead(context, id, Http2Error.CANCEL.code()); // informs gRPC
         } catch (Http2Exception e) {
@@ -75,5 +83,16 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
         }
         stream.close(); // otherwise it would keep its frames until the reset is sent
         channel.flush();
+        return sent;
+    }
+
+    /** Returns whether frames of the stream wait for the socket, and not for the flow-control window. */
+    boolean waitsForSocket() {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream != null
+                && channel.unsafe().outboundBuffer() != null
+                && channel.unsafe().outboundBuffer().totalPendingWriteBytes() > 0
+                && http2.encoder().flowController().hasFlowControlled(stream)
+                && http2.encoder().flowController().windowSize(stream) > 0;
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -184,7 +186,11 @@ final class GrpcListeners implements ApiTransport.Running {
                 admission,
                 guardedPool,
                 new CallLog(settings.monitoring()),
-                new StreamMetrics(metrics, settings.monitoring().clock())));
+                new StreamMetrics(metrics, settings.monitoring().clock()),
+                new Outboxes(
+                        services.memory().share(MemoryBudget.Use.WATCHES),
+                        CompletableFuture.delayedExecutor(
+                                Outboxes.TICK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run))));
         definitions.add(new HealthMethods(services.health()).bindService());
         definitions.add(ProtoReflectionServiceV1.newInstance().bindService());
         return definitions;

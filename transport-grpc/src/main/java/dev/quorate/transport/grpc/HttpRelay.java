@@ -33,6 +33,7 @@ final class HttpRelay implements HttpSide {
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
     private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
+    private static final AttributeKey<Runnable> ABORT = AttributeKey.valueOf(HttpEndpoint.ABORT_ATTRIBUTE);
 
     private final HttpEndpoint endpoint;
     private final Consumer<String> starter;
@@ -124,6 +125,7 @@ final class HttpRelay implements HttpSide {
                 .channel(LocalChannel.class)
                 .attr(CALLER, PortTls.callerOf(client))
                 .attr(CALLS, ClientConnections.callsOf(client))
+                .attr(ABORT, () -> ClientConnections.abort(client))
                 .attr(SECURE, client.pipeline().get(SslHandler.class) != null)
                 .handler(new FromEndpoint(client, fromClient.headers, guard))
                 .connect(new LocalAddress(http2 ? address + HttpEndpoint.HTTP2_SUFFIX : address))
@@ -221,6 +223,10 @@ final class HttpRelay implements HttpSide {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof CompletableFuture<?> written) {
+                client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> written.complete(null));
+                return;
+            }
             if (headers != null) {
                 headers.responded((ByteBuf) message);
             }

@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.wire.rpc.RpcTable;
@@ -27,8 +28,10 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
      *
      * @param admission checks calls and returns the services for them
      * @param metrics counts failed streams
+     * @param outboxes counts unsent responses
      */
-    record Method(CallAdmission admission, StreamMetrics metrics) implements ServerCallHandler<Bytes, Bytes> {
+    record Method(CallAdmission admission, StreamMetrics metrics, Outboxes outboxes)
+            implements ServerCallHandler<Bytes, Bytes> {
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
             Status refusal = admission.refusal(RpcTable.LEASE_KEEP_ALIVE, headers);
@@ -45,19 +48,20 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
 
     private final ServerCall<Bytes, Bytes> call;
     private final CallAdmission admission;
+    private final StreamOutput output;
     private final StreamMetrics metrics;
     private final Leases leases;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private boolean serving; // confined, as the fields below, to the event loop
     private boolean halfClosed;
     private boolean ended;
-    private boolean requestWhenReady;
 
     private KeepAliveCall(ServerCall<Bytes, Bytes> call, Method method, Leases leases) {
         this.call = call;
         this.admission = method.admission();
         this.metrics = method.metrics();
         this.leases = leases;
+        this.output = new StreamOutput(call, method.outboxes(), this::requestNext);
     }
 
     @Override
@@ -91,22 +95,24 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
         }
         ProtoWriter writer = new ProtoWriter(RESPONSE_BYTES);
         LeaseMessages.write(writer, response);
+        output.add(RESPONSE_BYTES);
         call.sendMessage(writer.toBytes());
         if (halfClosed) {
             end(Status.OK);
-        } else if (call.isReady()) {
-            call.request(1);
         } else {
-            requestWhenReady = true;
+            requestNext();
+        }
+    }
+
+    private void requestNext() {
+        if (!ended && output.hasRoom()) {
+            call.request(1);
         }
     }
 
     @Override
     public void onReady() {
-        if (requestWhenReady) {
-            requestWhenReady = false;
-            call.request(1);
-        }
+        output.onReady();
     }
 
     @Override
@@ -118,7 +124,13 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     }
 
     @Override
+    public void onComplete() {
+        output.close();
+    }
+
+    @Override
     public void onCancel() {
+        output.close();
         ended = true;
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.wire.rpc.RpcTable;
@@ -23,14 +24,15 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
      * Handler of the calls.
      *
      * @param admission checks calls and returns the services for them
+     * @param outboxes counts unsent responses
      */
-    record Method(CallAdmission admission) implements ServerCallHandler<Bytes, Bytes> {
+    record Method(CallAdmission admission, Outboxes outboxes) implements ServerCallHandler<Bytes, Bytes> {
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
             call.request(2);
             return new ObserveCall(
                     call,
-                    admission,
+                    this,
                     admission.refusal(RpcTable.OBSERVE, headers),
                     admission.streamServicesFor(call, headers).elections());
         }
@@ -38,6 +40,7 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
 
     private final ServerCall<Bytes, Bytes> call;
     private final CallAdmission admission;
+    private final StreamOutput output;
     private final @Nullable Status refusal;
     private final Elections elections;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
@@ -46,10 +49,10 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
     private @Nullable LeaderResponse latest;
     private boolean ended;
 
-    private ObserveCall(
-            ServerCall<Bytes, Bytes> call, CallAdmission admission, @Nullable Status refusal, Elections elections) {
+    private ObserveCall(ServerCall<Bytes, Bytes> call, Method method, @Nullable Status refusal, Elections elections) {
         this.call = call;
-        this.admission = admission;
+        this.admission = method.admission();
+        this.output = new StreamOutput(call, method.outboxes(), this::send);
         this.refusal = refusal;
         this.elections = elections;
     }
@@ -91,7 +94,7 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
 
     private void send() {
         LeaderResponse leader = latest;
-        if (leader != null && !ended && call.isReady()) {
+        if (leader != null && !ended && output.tryAdd(ElectionMessages.sizeMax(leader))) {
             latest = null;
             ProtoWriter writer = new ProtoWriter();
             ElectionMessages.write(writer, leader);
@@ -101,7 +104,7 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
 
     @Override
     public void onReady() {
-        send();
+        output.onReady();
     }
 
     @Override
@@ -110,7 +113,13 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
     }
 
     @Override
+    public void onComplete() {
+        output.close();
+    }
+
+    @Override
     public void onCancel() {
+        output.close();
         ended = true;
         Elections.Observation running = observation;
         if (running != null) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.wire.etcdserverpb.RpcProto;
 import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
@@ -32,8 +33,11 @@ final class ServiceMethods {
     private final Executor pool;
     private final CallLog log;
     private final StreamMetrics streams;
+    private final Outboxes outboxes;
 
-    private ServiceMethods(CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams) {
+    private ServiceMethods(
+            CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams, Outboxes outboxes) {
+        this.outboxes = outboxes;
         this.admission = admission;
         this.pool = pool;
         this.log = log;
@@ -47,10 +51,11 @@ final class ServiceMethods {
      * @param pool runs steps that would block an event loop for too long
      * @param log logs slow calls
      * @param streams measures streams
+     * @param outboxes counts the unsent responses of long-lived streams
      */
     static List<ServerServiceDefinition> definitions(
-            CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams) {
-        ServiceMethods methods = new ServiceMethods(admission, pool, log, streams);
+            CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams, Outboxes outboxes) {
+        ServiceMethods methods = new ServiceMethods(admission, pool, log, streams, outboxes);
         Map<String, List<Rpc>> services = new LinkedHashMap<>();
         for (Rpc rpc : RpcTable.ALL) {
             String service = Objects.requireNonNull(io.grpc.MethodDescriptor.extractFullServiceName(rpc.name()));
@@ -101,11 +106,11 @@ final class ServiceMethods {
         if (rpc instanceof ServerStreamRpc stream) {
             return new ServerStreamCall.Method(stream, admission, pool);
         } else if (rpc.name().equals(RpcTable.WATCH.name())) {
-            return new WatchCall.Method(admission, streams);
+            return new WatchCall.Method(admission, streams, outboxes);
         } else if (rpc.name().equals(RpcTable.LEASE_KEEP_ALIVE.name())) {
-            return new KeepAliveCall.Method(admission, streams);
+            return new KeepAliveCall.Method(admission, streams, outboxes);
         } else if (rpc.name().equals(RpcTable.OBSERVE.name())) {
-            return new ObserveCall.Method(admission);
+            return new ObserveCall.Method(admission, outboxes);
         }
         throw new IllegalArgumentException("no call handler for " + rpc.name());
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.wire.rpc.RpcTable;
@@ -26,8 +27,10 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
      *
      * @param admission checks calls and returns the services for them
      * @param metrics measures the responses
+     * @param outboxes counts unsent responses
      */
-    record Method(CallAdmission admission, StreamMetrics metrics) implements ServerCallHandler<Bytes, Bytes> {
+    record Method(CallAdmission admission, StreamMetrics metrics, Outboxes outboxes)
+            implements ServerCallHandler<Bytes, Bytes> {
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
             Status refusal = admission.refusal(RpcTable.WATCH, headers);
@@ -44,6 +47,7 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
 
     private final ServerCall<Bytes, Bytes> call;
     private final CallAdmission admission;
+    private final StreamOutput output;
     private final StreamMetrics metrics;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -55,6 +59,7 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
         this.call = call;
         this.admission = method.admission();
         this.metrics = method.metrics();
+        this.output = new StreamOutput(call, method.outboxes(), this::drain);
         this.stream = watches.open(this::onAvailable);
     }
 
@@ -75,28 +80,39 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
         drain();
     }
 
+    /** Sends responses while there is room. A client that does not read them cannot queue further requests. */
     private void drain() {
         long startNanos = 0; // read when there is a response
-        while (!ended && call.isReady()) {
+        boolean flowing = false;
+        while (!ended) {
+            long bytes = stream.nextBytes();
+            if (bytes > 0 ? !output.tryAdd(bytes) : !output.hasRoom()) {
+                break;
+            }
+            flowing = true;
             WatchResponse response = stream.poll();
             if (response == null) {
-                return;
+                break;
             }
             startNanos = startNanos == 0 ? metrics.now() : startNanos;
-            ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));
+            int sizeMax = WatchMessages.sizeMax(response);
+            if (bytes == 0) {
+                output.add(sizeMax);
+            }
+            ProtoWriter writer = new ProtoWriter(sizeMax);
             WatchMessages.write(writer, response);
             call.sendMessage(writer.toBytes());
             startNanos = metrics.sent(response, startNanos);
+        }
+        if (flowing && requestWhenReady && !ended) {
+            requestWhenReady = false;
+            call.request(1);
         }
     }
 
     @Override
     public void onReady() {
-        if (requestWhenReady) {
-            requestWhenReady = false;
-            call.request(1);
-        }
-        drain();
+        output.onReady();
     }
 
     @Override
@@ -113,16 +129,18 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
             end(Failures.statusOfStream(e));
             return;
         }
-        if (call.isReady()) {
-            call.request(1);
-        } else {
-            requestWhenReady = true; // a client that does not read responses must not queue more requests
-        }
+        requestWhenReady = true;
         drain();
     }
 
     @Override
+    public void onComplete() {
+        output.close();
+    }
+
+    @Override
     public void onCancel() {
+        output.close();
         ended = true;
         stream.close();
     }

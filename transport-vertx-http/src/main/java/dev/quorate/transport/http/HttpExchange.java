@@ -3,12 +3,16 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.Outbox;
+import dev.quorate.api.memory.Outboxes;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.ReplyStream;
 import dev.quorate.transport.http.route.Router;
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -17,6 +21,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -41,13 +46,15 @@ final class HttpExchange {
      * @param rules decides about origins and host names
      * @param webSockets whether the gateway accepts WebSockets
      * @param connections returns the connection with a remote address
+     * @param outboxes counts the unsent pieces of long-lived replies
      */
     record Settings(
             Vertx vertx,
             Router router,
             AccessRules rules,
             boolean webSockets,
-            Function<SocketAddress, Connection> connections) {}
+            Function<SocketAddress, Connection> connections,
+            Outboxes outboxes) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final DateTimeFormatter HTTP_DATE =
@@ -72,6 +79,8 @@ final class HttpExchange {
 
     /** Body of a streamed reply until it ends or the client disconnects. */
     private @Nullable Body streamed;
+
+    private @Nullable StreamOutput output;
 
     private HttpExchange(Settings settings, HttpServerRequest request, Connection connection) {
         this.settings = settings;
@@ -239,7 +248,26 @@ final class HttpExchange {
         }
         response.setChunked(true); // ignored for HTTP/1.0 and HTTP/2
         response.writeHead();
+        stream.body().pace(this::openOutbox);
         pull(stream.body());
+    }
+
+    private Outbox openOutbox() {
+        Runnable reset = () -> {
+            response.reset(Http2Error.REFUSED_STREAM.code());
+            disconnect();
+        };
+        output = new StreamOutput(
+                settings.outboxes(),
+                ((ConnectionBase) request.connection()).channel(),
+                request.version() == HttpVersion.HTTP_2 ? reset : null);
+        return output.outbox();
+    }
+
+    private void endOutput() {
+        if (output != null) {
+            output.end();
+        }
     }
 
     /** Requests the next piece, unless the client reads too slowly; then waits until it has caught up. */
@@ -265,14 +293,19 @@ final class HttpExchange {
             streamed = null;
             body.close();
             response.end();
+            endOutput();
             release();
         } else {
-            response.write(Buffer.buffer(piece.toArray()));
+            Future<Void> write = response.write(Buffer.buffer(piece.toArray()));
+            if (output != null) {
+                output.writing(piece.length(), write);
+            }
             pull(body);
         }
     }
 
     private void disconnect() {
+        endOutput();
         Body open = streamed;
         streamed = null;
         if (open != null) {

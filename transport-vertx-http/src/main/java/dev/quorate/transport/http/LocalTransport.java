@@ -29,6 +29,7 @@ import java.util.function.IntConsumer;
 final class LocalTransport implements io.vertx.core.transport.Transport, Transport {
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
+    private static final AttributeKey<Runnable> ABORT = AttributeKey.valueOf(HttpEndpoint.ABORT_ATTRIBUTE);
     private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
 
     private final Map<String, Connection> connections = new ConcurrentHashMap<>();
@@ -58,6 +59,7 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
                 boolean http1 = !localAddress().id().endsWith(HttpEndpoint.HTTP2_SUFFIX);
                 LocalFlowControl.install(accepted, client, memory.requests(), http1);
                 IntConsumer calls = client.attr(CALLS).get();
+                accepted.attr(StreamOutput.ABORT).set(client.attr(ABORT).get());
                 String address = accepted.remoteAddress().id();
                 connections.put(
                         address,

@@ -114,7 +114,12 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                 .build();
         try {
             HttpExchange.Settings settings = new HttpExchange.Settings(
-                    created, router.apply(created), rules, webSockets, transport::connectionAt);
+                    created,
+                    router.apply(created),
+                    rules,
+                    webSockets,
+                    transport::connectionAt,
+                    StreamOutput.outboxes(memory));
             listen(settings, localAddress, false);
             listen(settings, localAddress + HTTP2_SUFFIX, true);
         } catch (RuntimeException e) {

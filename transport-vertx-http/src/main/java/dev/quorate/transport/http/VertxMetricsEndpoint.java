@@ -4,6 +4,7 @@ package dev.quorate.transport.http;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
@@ -57,7 +58,12 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 STOP_SECONDS_MAX,
                 "cannot close the metrics ports");
         HttpExchange.Settings settings = new HttpExchange.Settings(
-                vertx, router, AccessRules.OF_METRICS_PORT, false, VertxMetricsEndpoint::connectionAt);
+                vertx,
+                router,
+                AccessRules.OF_METRICS_PORT,
+                false,
+                VertxMetricsEndpoint::connectionAt,
+                StreamOutput.outboxes(MemoryBudget.ofJvm()));
         try {
             for (MemberUrl url : MemberUrl.list(urls)) {
                 listen(url, tls, settings);

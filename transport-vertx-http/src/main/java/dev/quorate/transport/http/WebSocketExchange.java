@@ -3,12 +3,14 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.ReplyStream;
 import io.netty.channel.ChannelPipeline;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -17,6 +19,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,12 +40,15 @@ final class WebSocketExchange {
 
     private final ServerWebSocket socket;
     private final Context loop;
+    private final Supplier<StreamOutput> outputs;
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private final StringBuilder line = new StringBuilder();
     private @Nullable CompletableFuture<Bytes> requested;
     private @Nullable Body reply;
+    private @Nullable StreamOutput output; // closes with the connection
 
-    private WebSocketExchange(ServerWebSocket socket, Context loop) {
+    private WebSocketExchange(ServerWebSocket socket, Context loop, Supplier<StreamOutput> outputs) {
+        this.outputs = outputs;
         this.socket = socket;
         this.loop = loop;
     }
@@ -64,7 +70,8 @@ final class WebSocketExchange {
         splitter.install(pipeline);
         request.toWebSocket()
                 .onSuccess(socket -> {
-                    WebSocketExchange exchange = new WebSocketExchange(socket, loop);
+                    WebSocketExchange exchange = new WebSocketExchange(
+                            socket, loop, () -> new StreamOutput(settings.outboxes(), pipeline.channel(), null));
                     Body messages = exchange.messages();
                     settings.router()
                             .serve("POST", target, headers, messages, caller, exchange.disconnected)
@@ -144,6 +151,7 @@ final class WebSocketExchange {
             if (disconnected.isDone()) {
                 close();
             } else {
+                stream.body().pace(this::openOutbox);
                 pull(stream.body());
             }
         } else if (answer instanceof Page page) {
@@ -153,6 +161,11 @@ final class WebSocketExchange {
             LOG.warn("a request over a WebSocket failed", failure);
             end();
         }
+    }
+
+    private Outbox openOutbox() {
+        output = outputs.get();
+        return output.outbox();
     }
 
     /** Requests the next piece, unless the client reads too slowly; then waits until it has caught up. */
@@ -181,14 +194,19 @@ final class WebSocketExchange {
     /** Sends complete lines and keeps the rest. */
     private void send(Bytes piece) {
         line.append(piece.toUtf8());
+        Future<Void> write = Future.succeededFuture();
         int start = 0;
         for (int end = line.indexOf("\n"); end >= 0; end = line.indexOf("\n", start)) {
             if (end > start) {
-                socket.writeTextMessage(line.substring(start, end));
+                write = socket.writeTextMessage(line.substring(start, end));
             }
             start = end + 1;
         }
         line.delete(0, start);
+        line.trimToSize();
+        if (output != null) {
+            output.writing(piece.length(), write);
+        }
     }
 
     private void end() {

@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import java.util.Optional;
@@ -48,6 +49,11 @@ record KeepAliveResponses(Leases leases, Supplier<CompletableFuture<Optional<Byt
             return Optional.empty();
         }
         throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+    }
+
+    @Override
+    public void pace(Supplier<Outbox> outbox) {
+        Outbox unused = outbox.get(); // counts the responses when they are written
     }
 
     @Override

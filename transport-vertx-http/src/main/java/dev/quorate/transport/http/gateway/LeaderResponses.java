@@ -4,11 +4,13 @@ package dev.quorate.transport.http.gateway;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.model.LeaderResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ final class LeaderResponses implements Responses, Elections.Observer {
     private @Nullable CompletableFuture<Optional<Bytes>> requested; // confined, as the fields below, to the event loop
     private @Nullable LeaderResponse latest;
     private @Nullable Throwable failure;
+    private @Nullable Outbox outbox;
 
     LeaderResponses(Elections elections, Bytes name, Executor loop) {
         this.loop = loop;
@@ -51,6 +54,13 @@ final class LeaderResponses implements Responses, Elections.Observer {
         return response;
     }
 
+    @Override
+    public void pace(Supplier<Outbox> supplier) {
+        Outbox opened = supplier.get();
+        opened.onRoom(this::deliver);
+        outbox = opened;
+    }
+
     private void deliver() {
         CompletableFuture<Optional<Bytes>> waiting = requested;
         LeaderResponse leader = latest;
@@ -59,6 +69,9 @@ final class LeaderResponses implements Responses, Elections.Observer {
             return;
         }
         if (leader != null) {
+            if (outbox != null && !outbox.tryAdd(Responses.lineBytes(ElectionMessages.sizeMax(leader)))) {
+                return;
+            }
             latest = null;
             requested = null;
             ProtoWriter writer = new ProtoWriter();

@@ -5,10 +5,12 @@ import com.google.protobuf.Descriptors.Descriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.wire.rpc.RpcCounters;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Body with a line for each response of a streaming RPC, and for the error if it fails. Confined to the event loop. */
@@ -60,6 +62,11 @@ final class ResponseLines implements Body {
             }
             return response.map(this::line).orElse(Bytes.EMPTY);
         });
+    }
+
+    @Override
+    public void pace(Supplier<Outbox> outbox) {
+        responses.pace(outbox);
     }
 
     private Bytes line(Bytes response) {

@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.WatchResponse;
 import java.util.Optional;
@@ -27,7 +28,9 @@ final class WatchResponses implements Responses {
     private final WatchStream stream;
     private @Nullable CompletableFuture<Optional<Bytes>> requested; // confined, as the fields below, to the event loop
     private @Nullable Throwable refusal;
+    private @Nullable Outbox outbox;
     private boolean readingRequest;
+    private boolean awaitingRoom;
     private boolean closed;
 
     /**
@@ -61,22 +64,39 @@ final class WatchResponses implements Responses {
         return response;
     }
 
+    @Override
+    public void pace(Supplier<Outbox> supplier) {
+        Outbox opened = supplier.get();
+        opened.onRoom(this::deliver);
+        outbox = opened;
+    }
+
     private void deliver() {
         CompletableFuture<Optional<Bytes>> waiting = requested;
-        WatchResponse response = waiting == null || closed ? null : stream.poll();
-        if (waiting != null && response != null) {
+        if (waiting == null || closed) {
+            return;
+        }
+        long bytes = stream.nextBytes();
+        awaitingRoom = outbox != null && !(bytes > 0 ? outbox.tryAdd(Responses.lineBytes(bytes)) : outbox.hasRoom());
+        if (awaitingRoom) {
+            return;
+        }
+        WatchResponse response = stream.poll();
+        if (response != null) {
             requested = null;
             ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));
             WatchMessages.write(writer, response);
             waiting.complete(Optional.of(writer.toBytes()));
-        } else if (waiting != null && refusal != null && !closed) {
+        } else if (refusal != null) {
             requested = null;
             waiting.completeExceptionally(refusal);
+        } else {
+            readRequest();
         }
     }
 
     private void readRequest() {
-        if (readingRequest || requested == null || closed) {
+        if (readingRequest || requested == null || awaitingRoom || closed) {
             return;
         }
         readingRequest = true;

@@ -2,7 +2,9 @@
 package dev.quorate.transport.http.route;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.Outbox;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,13 @@ public interface Body extends AutoCloseable {
             return 0;
         }
     }
+
+    /**
+     * Called before the first piece of a reply is requested. A body that lasts as long as its client wants gets an
+     * outbox from the supplier. It may count a piece there before it creates it; other pieces are counted when they are
+     * written.
+     */
+    default void pace(Supplier<Outbox> outbox) {}
 
     /**
      * Reads the whole body.

@@ -2,12 +2,17 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.Outbox;
 import dev.quorate.keys.v2.Action;
+import dev.quorate.keys.v2.KeyEvent;
+import dev.quorate.keys.v2.Node;
 import dev.quorate.keys.v2.NodeWatch;
 import dev.quorate.transport.http.route.Body;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Response to a watcher: one event, or all of them if the client has asked for a stream. */
 final class EventBody implements Body {
@@ -16,6 +21,7 @@ final class EventBody implements Body {
     private final StoreStats stats;
     private final LongSupplier wallMillis;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private @Nullable Outbox outbox;
     private boolean ended;
 
     EventBody(NodeWatch watch, boolean stream, StoreStats stats, LongSupplier wallMillis) {
@@ -34,6 +40,7 @@ final class EventBody implements Body {
         }
         ended = !stream;
         return watch.next()
+                .thenCompose(this::whenRoom)
                 .thenApply(event -> {
                     if (event.action() == Action.EXPIRE) {
                         stats.countExpiration();
@@ -41,6 +48,25 @@ final class EventBody implements Body {
                     return new EventJson(event, true, wallMillis.getAsLong()).next();
                 })
                 .exceptionally(failure -> Bytes.EMPTY);
+    }
+
+    @Override
+    public void pace(Supplier<Outbox> supplier) {
+        outbox = supplier.get();
+    }
+
+    private CompletableFuture<KeyEvent> whenRoom(KeyEvent event) {
+        return outbox == null
+                ? CompletableFuture.completedFuture(event)
+                : outbox.whenAdded(sizeOf(event.node()) + sizeOf(event.prevNode()))
+                        .thenApply(added -> event);
+    }
+
+    private static long sizeOf(@Nullable Node node) {
+        return node == null
+                ? 0
+                : node.key().length()
+                        + (node.value() == null ? 0L : node.value().length());
     }
 
     @Override

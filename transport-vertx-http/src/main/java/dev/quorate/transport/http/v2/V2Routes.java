@@ -5,7 +5,6 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.keys.v2.KeySpace;
 import dev.quorate.keys.v2.KeySpaceState;
@@ -57,8 +56,7 @@ public final class V2Routes implements RouteSet {
         StoreStats store = new StoreStats(metrics);
         StatsPages stats = new StatsPages(services, wallMillis);
         KeySpace.watchDirectories(((Delegate.Source) services).delegateOf(Caller.TRUSTED));
-        Users users = new Users(
-                services, new KeySpaceState(wallMillis, services.memory().share(MemoryBudget.Use.RESPONSES)));
+        Users users = new Users(services, new KeySpaceState(wallMillis, services.memory()));
         Handler keys = new KeysHandler(users, maintenance, store, wallMillis);
         MembersHandler members = new MembersHandler(users, maintenance);
         Map<String, Handler> routes = new HashMap<>();

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.grpc;
+
+import dev.quorate.api.memory.Outbox;
+import dev.quorate.api.memory.Outboxes;
+import io.grpc.ServerCall;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http2.Http2Error;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Unsent responses of a long-lived call, counted in an {@link Outbox}. Confined to the event loop.
+ *
+ * <p>A stuck call is reset with {@code REFUSED_STREAM}, which clients report as {@code UNAVAILABLE}; etcd's clients
+ * then resume their watches. A status would wait behind the unsent responses, and free nothing.
+ */
+final class StreamOutput {
+    private final ServerCall<?, ?> call;
+    private final CallStream stream;
+    private final Outbox outbox;
+
+    /**
+     * Starts to count. Must be called while gRPC starts the call.
+     *
+     * @param onRoom called when {@link #tryAdd} should be called again
+     */
+    StreamOutput(ServerCall<?, ?> call, Outboxes outboxes, Runnable onRoom) {
+        this.call = call;
+        stream = CallStream.ofStarting(call);
+        call.setOnReadyThreshold(1); // ready means that everything is written
+        ReplyQueue replies = ReplyQueue.ofThisLoop();
+        outbox = outboxes.open(task -> {
+            try {
+                stream.channel().eventLoop().execute(() -> replies.offer(call, task));
+            } catch (RejectedExecutionException e) {
+                // the port and its connections are closed
+            }
+        });
+        outbox.onRoom(onRoom);
+        outbox.onStuck(this::reset);
+    }
+
+    /** Counts a response that is about to be encoded, and returns true, unless the call has to wait. */
+    boolean tryAdd(long bytes) {
+        return outbox.tryAdd(bytes);
+    }
+
+    /** Returns whether the call may send a response of unknown size. */
+    boolean hasRoom() {
+        return outbox.hasRoom();
+    }
+
+    /** Counts a response that is sent in any case. */
+    void add(long bytes) {
+        outbox.add(bytes);
+    }
+
+    /** Called when gRPC reports that the call is ready. */
+    void onReady() {
+        if (call.isReady()) {
+            outbox.written(outbox.position());
+        }
+    }
+
+    /** Called when the call is complete or canceled. */
+    void close() {
+        outbox.close();
+    }
+
+    private void reset() {
+        Channel channel = stream.channel();
+        if (stream.waitsForSocket()) {
+            ClientConnections.abort(channel);
+            return;
+        }
+        ChannelFuture sent = stream.reset(Http2Error.REFUSED_STREAM);
+        if (!sent.isDone()) { // frames in the buffer of the socket keep their whole response in memory
+            Runnable check = () -> {
+                if (!sent.isDone()) {
+                    ClientConnections.abort(channel);
+                }
+            };
+            channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
+        }
+    }
+}
