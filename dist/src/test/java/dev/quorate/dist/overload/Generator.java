@@ -38,6 +38,7 @@ final class Generator implements AutoCloseable {
     private final Set<Pace> exhausted = new HashSet<>();
 
     private boolean started;
+    private volatile boolean timeIsUp;
 
     private record Client(Group group, int repetitions) {}
 
@@ -61,9 +62,17 @@ final class Generator implements AutoCloseable {
         }
     }
 
+    /** Lets only those groups repeat their requests that still lack their proof. */
+    void finish() {
+        timeIsUp = true;
+    }
+
     private void tick() {
         for (int i = 0; i < CONNECTS_PER_TICK && !pending.isEmpty(); i++) {
-            connect(pending.remove());
+            Client client = pending.remove();
+            if (!timeIsUp || !client.group().isProven()) {
+                connect(client);
+            }
         }
         List<Pace> paces = List.copyOf(exhausted);
         exhausted.clear();
