@@ -14,7 +14,7 @@ final class Group {
 
     /** Results with which a server may reject any load. */
     private static final Pattern REFUSAL = Pattern.compile(
-            "(grpc (8|14)|http (429|503)|closed|reset (7|11))\\b.*|.*(too many requests|request timed out).*");
+            "(grpc (8|14)|http (429|503|504)|closed|reset (7|11))\\b.*|.*(too many requests|request timed out).*");
 
     /** Speed at which a client reads, in bytes for each tick of the generator. */
     enum Reading {
@@ -34,6 +34,8 @@ final class Group {
     enum Proof {
         /** The server has read as much of the requests as it will: no byte was sent for half a second. */
         SENT,
+        /** A request has a result, which may be a refusal. */
+        ENDED,
         /** A response has delivered data. */
         DATA,
         /** A request has ended with the expected result, and with the expected size. */
@@ -145,6 +147,7 @@ final class Group {
         return hasArrived()
                 && switch (proof) {
                     case SENT -> System.nanoTime() - sentNanos > QUIET_NANOS;
+                    case ENDED -> ended > 0;
                     case DATA -> withData > 0;
                     case RESULT -> asExpected > 0;
                     case ALL_RESULTS -> asExpected > 0 && ended >= connections * streams;

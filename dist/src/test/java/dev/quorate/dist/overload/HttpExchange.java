@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -10,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 
 /** One request over HTTP/1.1. Its result is the status and, for an error, the start of the body. */
 final class HttpExchange extends Exchanges {
+    private static final int PIECE_BYTES = 32 << 10;
+
     private int status;
     private String error = "";
 
@@ -20,8 +24,16 @@ final class HttpExchange extends Exchanges {
     @Override
     void begin(ChannelHandlerContext context) {
         start(0);
-        send(context, group.request.head().duplicate(), false);
-        send(context, group.request.body().duplicate(), true);
+        sendInPieces(context, group.request.head().duplicate());
+        sendInPieces(context, group.request.body().duplicate());
+        send(context, Unpooled.EMPTY_BUFFER, true);
+    }
+
+    /** Pieces show how far the server has read. */
+    private void sendInPieces(ChannelHandlerContext context, ByteBuf bytes) {
+        while (bytes.isReadable()) {
+            send(context, bytes.readSlice(Math.min(PIECE_BYTES, bytes.readableBytes())), false);
+        }
     }
 
     @Override

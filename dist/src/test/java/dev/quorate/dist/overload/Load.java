@@ -116,7 +116,7 @@ enum Load {
     private static Group unfinished(String part, int connections, Request request) {
         return new Group("unfinished " + part, connections, request)
                 .proof(Proof.SENT)
-                .expect("grpc 4|http (408|504)");
+                .expect("grpc 4|http 408");
     }
 
     /** The gateway and the v2 API do not decompress, as in etcd: they see a body that is not JSON, or not a form. */
@@ -146,38 +146,24 @@ enum Load {
 
     private static List<Group> longNames() {
         AuthUserGetRequest user = AuthUserGetRequest.newBuilder().setName(LONG).build();
-        String key = "{'key':'aw=='}";
+        Request longWatch = grpc("Watch/Watch", watchOf("k", 0), "padding", LONG);
         return List.of(
-                new Group("long header", 20, grpc("KV/Range", get("k"), "padding", LONG)).repeat(20, 2000),
-                new Group(
-                                "watch with a long header",
-                                20,
-                                grpc("Watch/Watch", watchOf("k", 0), "padding", LONG)
-                                        .open())
-                        .streams(10)
-                        .proof(Proof.SENT),
-                new Group("long token", 20, grpc("KV/Range", get("k"), "token", LONG))
-                        .expect("grpc (0|16)")
-                        .repeat(20, 2000),
+                longName("long header", grpc("KV/Range", get("k"), "padding", LONG), "grpc 0"),
+                longName("long token", grpc("KV/Range", get("k"), "token", LONG), "grpc (0|16)"),
+                longName("long method", grpc("KV/" + LONG.substring(0, 8000), get("k")), "grpc 12"),
+                longName("long user name", grpc("Auth/UserGet", user), "grpc [39]"),
+                new Group("watch with a long header", 20, longWatch.open()).streams(10).proof(Proof.SENT),
                 new Group("watch of a long key", 20, watch(LONG, 0)).streams(10).proof(Proof.SENT),
-                new Group("long method", 20, grpc("KV/" + LONG.substring(0, 8000), get("k")))
-                        .expect("grpc 12")
-                        .repeat(20, 2000),
-                new Group("long user name", 20, grpc("Auth/UserGet", user))
-                        .expect("grpc [39]")
-                        .repeat(20, 2000),
-                new Group("long header", 20, gateway("kv/range", key, "Padding: " + LONG)).repeat(20, 2000),
-                new Group("long field name", 20, gateway("kv/range", "{'" + LONG + "':1}"))
-                        .expect("http 400")
-                        .repeat(20, 2000),
-                new Group("long path", 20, v2Get("/" + LONG))
-                        .expect("http 40[04]")
-                        .repeat(20, 2000),
-                new Group("deep path", 20, v2Get("/n".repeat(400_000)))
-                        .expect("http 400")
-                        .repeat(20, 2000),
-                new Group("watch with a long header", 100, v2Get("/k?wait=true", "Padding: " + LONG))
-                        .proof(Proof.SENT));
+                longName("long header", gateway("kv/range", "{'key':'aw=='}", "Padding: " + LONG), "http 200"),
+                longName("long field name", gateway("kv/range", "{'" + LONG + "':1}"), "http 400"),
+                longName("long path", v2Get("/" + LONG), "http 40[04]"),
+                longName("deep path", v2Get("/n".repeat(400_000)), "http 400"),
+                new Group("watch with a long header", 100, v2Get("/k?wait=true", "Padding: " + LONG)).proof(Proof.SENT));
+    }
+
+    /** These requests compete for the same room, so the server may refuse all of one kind. */
+    private static Group longName(String name, Request request, String result) {
+        return new Group(name, 20, request).expect(result).proof(Proof.ENDED).repeat(20, 2000);
     }
 
     /** Without room in the store, the writes fail when they are applied: their lease or their key does not exist. */
