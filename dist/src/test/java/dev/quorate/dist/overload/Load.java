@@ -152,13 +152,16 @@ enum Load {
                 longName("long token", grpc("KV/Range", get("k"), "token", LONG), "grpc (0|16)"),
                 longName("long method", grpc("KV/" + LONG.substring(0, 8000), get("k")), "grpc 12"),
                 longName("long user name", grpc("Auth/UserGet", user), "grpc [39]"),
-                new Group("watch with a long header", 20, longWatch.open()).streams(10).proof(Proof.SENT),
+                new Group("watch with a long header", 20, longWatch.open())
+                        .streams(10)
+                        .proof(Proof.SENT),
                 new Group("watch of a long key", 20, watch(LONG, 0)).streams(10).proof(Proof.SENT),
                 longName("long header", gateway("kv/range", "{'key':'aw=='}", "Padding: " + LONG), "http 200"),
                 longName("long field name", gateway("kv/range", "{'" + LONG + "':1}"), "http 400"),
                 longName("long path", v2Get("/" + LONG), "http 40[04]"),
                 longName("deep path", v2Get("/n".repeat(400_000)), "http 400"),
-                new Group("watch with a long header", 100, v2Get("/k?wait=true", "Padding: " + LONG)).proof(Proof.SENT));
+                new Group("watch with a long header", 100, v2Get("/k?wait=true", "Padding: " + LONG))
+                        .proof(Proof.SENT));
     }
 
     /** These requests compete for the same room, so the server may refuse all of one kind. */

@@ -169,7 +169,9 @@ final class JsonValues {
                 .orTimeout(budget.timeMax().toNanos(), TimeUnit.NANOSECONDS)
                 .whenCompleteAsync(
                         (text, failure) -> {
-                            if (!pending.isDone()) {
+                            if (!pending.isDone() && !admitted.isDone()) {
+                                fail(RequestRoom.refusal()); // the server has stopped the client
+                            } else if (!pending.isDone()) {
                                 fail(new EtcdException(
                                         StatusCode.DEADLINE_EXCEEDED,
                                         "etcdserver: request was not sent completely within "

@@ -9,11 +9,16 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.transport.http.route.Body;
+import dev.quorate.transport.http.route.RequestRoom;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +31,10 @@ class JsonValuesTest {
     private static final int BYTES_MAX = 8 << 20;
 
     private static JsonValues values(Bytes text, int pieceBytes) {
+        return values(text, pieceBytes, new RequestBudget(MemoryBudget.ofJvm()), Runnable::run);
+    }
+
+    private static JsonValues values(Bytes text, int pieceBytes, RequestBudget budget, Executor loop) {
         Body body = new Body() {
             private int position;
 
@@ -39,7 +48,7 @@ class JsonValuesTest {
             @Override
             public void close() {}
         };
-        return new JsonValues(body, BYTES_MAX, new RequestBudget(MemoryBudget.ofJvm()), Runnable::run);
+        return new JsonValues(body, BYTES_MAX, budget, loop);
     }
 
     private static Bytes next(JsonValues values) {
@@ -135,5 +144,21 @@ class JsonValuesTest {
         assertThat(requests.checkLargest(BYTES_MAX, "{\"x\":", "[", "")).isFalse();
         assertThat(requests.checkLargest(BYTES_MAX, "", "{\"success\":[{\"request_txn\":", ""))
                 .isFalse();
+    }
+
+    @Test
+    void refusesValueThatHasWaitedForRoomUntilItsTimeIsUp() throws InterruptedException {
+        RequestBudget budget = new RequestBudget(new MemoryBudget(256 << 20), Duration.ofMillis(1));
+        RequestRoom other = budget.room(Runnable::run, () -> {});
+        assertThat(other.resize(64 << 20)).isTrue();
+        Bytes text = Bytes.wrap(Mutations.bytes("\"" + "v".repeat(1 << 20) + "\""));
+        BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
+        JsonValues values = values(text, 1024, budget, loop::add);
+        values.expect(text.length());
+        CompletableFuture<Bytes> value = values.next();
+        while (!value.isDone()) {
+            loop.take().run();
+        }
+        assertThatThrownBy(value::join).hasMessageContaining("too many requests");
     }
 }
