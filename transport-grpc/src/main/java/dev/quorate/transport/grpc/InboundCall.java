@@ -199,6 +199,7 @@ final class InboundCall extends RequestMemory.Claim {
         waiting = null;
         heldBytes += wantedBytes;
         reservedBytes += wantedBytes;
+        unfinished(displaceable); // the time to make progress starts when the client may send
         if (!widened) {
             widened = true;
             calls.widen(stream, LARGE_WINDOW_BYTES);
