@@ -49,6 +49,9 @@ public final class Lessor implements LeaseAttachments {
 
     private static final long SECOND = 1_000_000_000L;
 
+    /** Memory of a lease with its places in the maps and queues. */
+    public static final int LEASE_BYTES = 320;
+
     private final LeaseSettings settings;
     private final long origin;
     private final Object lock = new Object();
@@ -61,6 +64,8 @@ public final class Lessor implements LeaseAttachments {
 
     /** Confined to the apply thread. */
     private final Map<Bytes, Lease> leaseByKey = new HashMap<>();
+
+    private long attachedBytes; // guarded by lock
 
     private final Metrics.Counter granted;
     private final Metrics.Counter revoked;
@@ -98,12 +103,13 @@ public final class Lessor implements LeaseAttachments {
         synchronized (lock) {
             callbacks = clearPrimary();
             leases.clear();
+            attachedBytes = 0;
             for (LeaseRecord row : rows) {
                 long ttlSeconds = Math.max(row.ttlSeconds(), settings.minTtlSeconds());
                 leases.put(row.id(), new Lease(row.id(), ttlSeconds, row.remainingTtlSeconds()));
             }
+            leaseByKey.clear();
         }
-        leaseByKey.clear();
         callbacks.forEach(Runnable::run);
     }
 
@@ -157,10 +163,11 @@ public final class Lessor implements LeaseAttachments {
             setExpiry(lease, Lease.NEVER);
             queueCheckpoint(lease, Lease.NEVER);
             keys = lease.sortedKeys();
+            keys.forEach(key -> attachedBytes -= attachmentBytes(key));
             callbacks = lease.callbacks;
             lease.callbacks = List.of();
+            keys.forEach(leaseByKey::remove);
         }
-        keys.forEach(leaseByKey::remove);
         revoked.add(1);
         callbacks.forEach(Runnable::run);
         return keys;
@@ -205,8 +212,8 @@ public final class Lessor implements LeaseAttachments {
     public void attach(long id, Bytes key) {
         synchronized (lock) {
             Lease lease = leases.get(id);
-            if (lease != null) {
-                lease.keys.add(key);
+            if (lease != null && lease.keys.add(key)) {
+                attachedBytes += attachmentBytes(key);
                 leaseByKey.put(key, lease);
             }
         }
@@ -218,7 +225,27 @@ public final class Lessor implements LeaseAttachments {
             Lease lease = leases.get(id);
             if (lease != null && lease.keys.remove(key)) {
                 leaseByKey.remove(key);
+                attachedBytes -= attachmentBytes(key);
             }
+        }
+    }
+
+    /** Returns the memory that the attachment of a key to a lease takes. */
+    public static long attachmentBytes(Bytes key) {
+        return 192L + 2L * key.length(); // the second copy is for the revocation, which cannot be refused
+    }
+
+    /** Returns whether a key is attached to a lease. Unlike {@link #leaseOf}, any thread may call it. */
+    public boolean holds(Bytes key) {
+        synchronized (lock) {
+            return leaseByKey.containsKey(key);
+        }
+    }
+
+    /** Returns the memory of all leases and attachments. */
+    public long sizeBytes() {
+        synchronized (lock) {
+            return (long) leases.size() * LEASE_BYTES + attachedBytes;
         }
     }
 

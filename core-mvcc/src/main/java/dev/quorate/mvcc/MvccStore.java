@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class MvccStore {
+    /** Objects for the deletion of one key: its change, its event, and its row in the batch and in the engine. */
+    private static final int DELETION_BYTES = 320;
+
+    private static final int DELETION_KEY_COPIES = 5;
+
     private final StorageEngine engine;
     private final HashCache hashCache = new HashCache();
     private final StoreHasher hashes;
@@ -244,6 +249,27 @@ public final class MvccStore {
             RangeRequest request = RangeRequest.builder(range).countOnly(true).build();
             return view.range(request).count();
         });
+    }
+
+    /** Returns whether the published index has a key. Does not read storage. */
+    public boolean contains(Bytes key) {
+        PublishedView view = published;
+        return view.index().find(key, view.revision(), new Version());
+    }
+
+    /**
+     * Estimates the memory that the deletion of a range needs while it is applied. Does not read storage.
+     *
+     * @param bytesMax the estimate stops as soon as it is above this
+     */
+    public long deletionBytes(KeyRange range, long bytesMax) {
+        PublishedView view = published;
+        long[] bytes = {0};
+        view.index().scan(range, view.revision(), (key, offset, length, version) -> {
+            bytes[0] += DELETION_BYTES + (long) DELETION_KEY_COPIES * length;
+            return bytes[0] <= bytesMax;
+        });
+        return bytes[0];
     }
 
     /**

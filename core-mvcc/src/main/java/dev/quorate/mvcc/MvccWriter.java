@@ -19,6 +19,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.mvcc.index.IndexSize;
 import dev.quorate.mvcc.index.VersionIndex;
 import dev.quorate.mvcc.index.VersionIndex.Version;
 import dev.quorate.schema.Buckets;
@@ -213,14 +214,14 @@ public final class MvccWriter {
                 ? view.range(RangeRequest.builder(request.range()).build(), memory)
                         .kvs()
                 : KeyValues.EMPTY;
-        List<Bytes> keys = new ArrayList<>();
+        List<Bytes> deletions = new ArrayList<>();
         index.current().scan(request.range(), revision + 1, (key, offset, length, version) -> {
-            keys.add(Bytes.copyOf(key, offset, length));
+            deletions.add(RecordCodec.deletion(Bytes.copyOf(key, offset, length), revision + 1));
             return true;
         });
-        deleteAll(keys);
+        deleteAll(deletions);
         long headerRevision = grouped ? view.revision() : revision;
-        return new DeleteRangeResponse(ResponseHeader.ofRevision(headerRevision), keys.size(), previous);
+        return new DeleteRangeResponse(ResponseHeader.ofRevision(headerRevision), deletions.size(), previous);
     }
 
     /**
@@ -237,27 +238,37 @@ public final class MvccWriter {
             }
         }
         existing.sort(null);
+        existing.replaceAll(key -> RecordCodec.deletion(key, revision + 1));
         deleteAll(existing);
         return existing.size();
     }
 
-    private void deleteAll(List<Bytes> keys) {
+    /** Deletes the keys of some event records. The changes share their memory, and the batch grows only once. */
+    private void deleteAll(List<Bytes> deletions) {
+        if (deletions.size() > 1) {
+            long bytes = 0;
+            for (Bytes deletion : deletions) {
+                bytes += RevisionKeys.TOMBSTONE_LENGTH + deletion.length();
+            }
+            batch().reserve(deletions.size(), bytes);
+        }
         boolean outer = grouped;
         grouped = true;
-        for (Bytes key : keys) {
-            delete(key);
+        for (Bytes deletion : deletions) {
+            delete(deletion);
         }
         grouped = outer;
         finishRevision();
     }
 
-    private void delete(Bytes key) {
+    private void delete(Bytes deletion) {
+        Bytes key = RecordCodec.key(deletion);
         long main = revision + 1;
         long sub = openChanges.size();
         batch().put(Buckets.KEY, RevisionKeys.ofTombstone(main, sub), RecordCodec.tombstone(key));
         index.tombstone(key, main, sub);
         moveLease(key, leases.leaseOf(key), 0);
-        addChange(new Change(EventType.DELETE, false, main, sub, key, RecordCodec.deletion(key, main)));
+        addChange(new Change(EventType.DELETE, false, main, sub, key, deletion));
     }
 
     /**
@@ -356,6 +367,11 @@ public final class MvccWriter {
      */
     public boolean compactionStep(WriteBatch target, int limit) {
         return compactions.step(target, limit);
+    }
+
+    /** Returns the memory of the key index. */
+    public IndexSize indexSize() {
+        return index.size();
     }
 
     /** Makes all changes visible to readers. Call it after the batch was written to the engine. */

@@ -110,7 +110,7 @@ final class Settings {
         byVariable.put("QUORATE_STORAGE", flags.get("storage"));
         byVariable.put("QUORATE_PEER_TRANSPORT", flags.get("peer-transport"));
         byVariable.put("QUORATE_AUDIT_LOG", flags.get("audit-log"));
-        for (String name : List.of("backup-dir", "backup-interval", "backup-retention")) {
+        for (String name : List.of("backup-dir", "backup-interval", "backup-retention", "memory-budget-bytes")) {
             byVariable.put("QUORATE_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), flags.get(name));
         }
         environment.forEach((variable, value) -> {
@@ -517,7 +517,8 @@ final class Settings {
                         isEnabled(FeatureGate.FAST_LEASE_KEEP_ALIVE),
                         isEnabled(FeatureGate.PRIORITY_REQUEST)),
                 compaction(),
-                auth());
+                auth(),
+                Values.number(get("memory-budget-bytes")));
     }
 
     private MaintenanceConfig maintenance() {

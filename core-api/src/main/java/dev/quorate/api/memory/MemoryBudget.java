@@ -15,6 +15,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class MemoryBudget {
+    /** Smallest budget that a user may set. */
+    public static final long BYTES_MIN = 32 << 20;
+
     /** Purpose of a share. */
     public enum Use {
         /** State of connections, streams and watchers. */
@@ -26,9 +29,9 @@ public final class MemoryBudget {
         /** Events that wait for the dispatcher or for a watcher. */
         WATCHES(6, true),
         /** Proposals, and entries that wait for the log, for a follower or to be applied. */
-        ENTRIES(12, false),
+        ENTRIES(14, false),
         /** Caches and write buffers on the heap, and lines that wait for the audit log. */
-        CACHES(8, false),
+        CACHES(10, false),
         /** The key index, leases, and the rows of the engine {@code memory}. */
         KEYS(24, false);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.storage;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import java.nio.file.Path;
@@ -63,6 +64,21 @@ public interface StorageEngineProvider {
     default StorageEngine open(
             Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         return open(directory, buckets, commits);
+    }
+
+    /**
+     * Opens the store like {@link #open(Path, List, CommitSettings, Clock, Metrics)}, for a member with a memory
+     * budget. Caches and write buffers on the heap may take seven eighths of the share {@code CACHES}.
+     */
+    @API(status = API.Status.INTERNAL)
+    default StorageEngine open(
+            Path directory,
+            List<Bucket> buckets,
+            CommitSettings commits,
+            Clock clock,
+            Metrics metrics,
+            MemoryBudget memory) {
+        return open(directory, buckets, commits, clock, metrics);
     }
 
     /**

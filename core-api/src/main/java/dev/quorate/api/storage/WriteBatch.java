@@ -14,6 +14,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class WriteBatch {
+    private static final int KEPT_BYTES_MAX = 8 << 20;
+    private static final int SPARE_CHANGES = 8;
+
     private byte[] data = new byte[1024];
     private int dataSize;
     private long[] entries = new long[32]; // two per change: bucket, kind and key length; value length
@@ -123,6 +126,25 @@ public final class WriteBatch {
     public void clear() {
         size = 0;
         dataSize = 0;
+        if (data.length > KEPT_BYTES_MAX) {
+            data = new byte[1024];
+            entries = new long[32];
+            buckets = new Bucket[16];
+        }
+    }
+
+    /** Makes room for many changes and a few more, so that the arrays are not copied and doubled meanwhile. */
+    @API(status = API.Status.INTERNAL)
+    public void reserve(int changes, long bytes) {
+        int changesNeeded = size + changes + SPARE_CHANGES;
+        if (changesNeeded > buckets.length) {
+            buckets = Arrays.copyOf(buckets, Math.max(changesNeeded, 2 * buckets.length));
+            entries = Arrays.copyOf(entries, 2 * buckets.length);
+        }
+        int bytesNeeded = Math.toIntExact(dataSize + bytes + SPARE_CHANGES * 64);
+        if (bytesNeeded > data.length) {
+            data = Arrays.copyOf(data, Math.max(bytesNeeded, 2 * data.length));
+        }
     }
 
     /**

@@ -70,6 +70,11 @@ public final class KeyIndex implements VersionIndex {
     }
 
     @Override
+    public IndexSize size() {
+        return new IndexSize(writer.sizeBytes() + tombstones.sizeBytes(), history.sizeBytes());
+    }
+
+    @Override
     public View current() {
         return writer.tree();
     }

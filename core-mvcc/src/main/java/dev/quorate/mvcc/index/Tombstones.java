@@ -3,30 +3,97 @@ package dev.quorate.mvcc.index;
 
 import dev.quorate.api.bytes.Bytes;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deleted keys that the tree still contains for reads at older revisions, ordered by the revision of their deletion.
- * Not thread-safe.
+ * They are packed, so that deleting all keys does not multiply the size of the index. Not thread-safe.
+ *
+ * <pre>
+ * tombstone = main, length of the prefix shared with the previous key, length of the rest ({@link Varints}), the rest
+ * </pre>
  */
 final class Tombstones {
-    private final Deque<Tombstone> queue = new ArrayDeque<>();
+    private static final int CHUNK_BYTES = 4096;
+    private static final byte[] NO_KEY = {};
 
-    private record Tombstone(long main, Bytes key) {}
+    private final Deque<Chunk> chunks = new ArrayDeque<>();
+    private byte[] lastAdded = NO_KEY;
+    private byte[] lastPolled = NO_KEY;
+    private long sizeBytes;
 
-    void add(long main, Bytes key) {
-        queue.addLast(new Tombstone(main, key.compact()));
+    private static final class Chunk {
+        final byte[] data;
+        int start;
+        int end;
+
+        Chunk(int capacity) {
+            data = new byte[capacity];
+        }
+
+        void write(long number) {
+            end = Varints.write(data, end, number);
+        }
+
+        long read() {
+            long number = Varints.read(data, start);
+            start += Varints.length(number);
+            return number;
+        }
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    void add(long main, Bytes deleted) {
+        byte[] key = deleted.toArray();
+        int mismatch = Arrays.mismatch(key, lastAdded);
+        int shared = mismatch < 0 ? key.length : mismatch;
+        int rest = key.length - shared;
+        int length = Varints.length(main) + Varints.length(shared) + Varints.length(rest) + rest;
+        Chunk chunk = chunks.peekLast();
+        if (chunk == null || chunk.data.length - chunk.end < length) {
+            chunk = new Chunk(length > CHUNK_BYTES / 4 ? length : CHUNK_BYTES);
+            chunks.addLast(chunk);
+            sizeBytes += chunk.data.length;
+        }
+        chunk.write(main);
+        chunk.write(shared);
+        chunk.write(rest);
+        System.arraycopy(key, shared, chunk.data, chunk.end, rest);
+        chunk.end += rest;
+        lastAdded = key;
     }
 
     /** Removes and returns a key that was deleted at a revision or earlier; null if there is none. */
     @Nullable
     Bytes poll(long main) {
-        return has(main) ? queue.removeFirst().key() : null;
+        if (!has(main)) {
+            return null;
+        }
+        Chunk chunk = chunks.getFirst();
+        chunk.read(); // its revision
+        int shared = (int) chunk.read();
+        int rest = (int) chunk.read();
+        byte[] key = Arrays.copyOf(lastPolled, shared + rest);
+        System.arraycopy(chunk.data, chunk.start, key, shared, rest);
+        chunk.start += rest;
+        lastPolled = key;
+        if (chunk.start == chunk.end) {
+            sizeBytes -= chunks.removeFirst().data.length;
+        }
+        if (chunks.isEmpty()) {
+            lastAdded = NO_KEY;
+            lastPolled = NO_KEY;
+        }
+        return Bytes.wrap(key);
     }
 
     boolean has(long main) {
-        Tombstone first = queue.peekFirst();
-        return first != null && first.main() <= main;
+        Chunk first = chunks.peekFirst();
+        return first != null && Varints.read(first.data, first.start) <= main;
     }
 }

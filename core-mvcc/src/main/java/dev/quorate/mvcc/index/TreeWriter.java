@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
  * of the last key.
  */
 final class TreeWriter {
+    /** Memory of a page beside its content: the array header, and its place in an inner node. */
+    private static final int PAGE_BYTES = 64;
+
     private final TreeLimits limits;
     private final TreeView tree;
     private final VersionHistoryWriter history;
     private final Version old = new Version();
     private final byte[] encoded = new byte[VersionCodec.LENGTH_MAX];
     private long epoch = 1;
+    private long sizeBytes; // of the pages, and the reserve for long keys
 
     // The current change and its effects so far.
     private Bytes key = Bytes.EMPTY;
@@ -104,7 +108,10 @@ final class TreeWriter {
     /** Applies the change below a node and returns the replacement of the node. */
     private Object edit(Object node, long newest) {
         if (node instanceof byte[] page) {
-            return change == null ? remove(page) : put(page, change, newest);
+            long before = sizeOf(page);
+            Object next = change == null ? remove(page) : put(page, change, newest);
+            sizeBytes += sizeOf(next) - before;
+            return next;
         }
         InnerNode inner = (InnerNode) node;
         int i = inner.childOf(key);
@@ -122,6 +129,23 @@ final class TreeWriter {
         }
         inner.setChild(i, next);
         return change == null ? merge(inner, i) : inner;
+    }
+
+    /** Returns the memory of a page or of several. Only an empty tree has an empty page, which is not counted. */
+    private static long sizeOf(Object pages) {
+        if (pages instanceof byte[] page) {
+            return KeyPage.count(page) == 0 ? 0 : (long) PAGE_BYTES + page.length;
+        }
+        SiblingNodes nodes = (SiblingNodes) pages;
+        long sum = 0;
+        for (int i = 0; i < nodes.size(); i++) {
+            sum += sizeOf(nodes.node(i));
+        }
+        return sum;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
     }
 
     private static Object single(SiblingNodes nodes) {
@@ -155,6 +179,7 @@ final class TreeWriter {
     private Object insert(byte[] page, int i, Change put, long newest) {
         changed = true;
         liveDelta = 1;
+        sizeBytes += IndexSize.reserveFor(key.length());
         int length = VersionCodec.write(encoded, main, put.sub, put.create, put.version, 0);
         if (KeyPage.fitsPrefix(page, key)) {
             int growth = KeyPage.growth(page, key.length(), length);
@@ -202,6 +227,7 @@ final class TreeWriter {
             return page;
         }
         changed = true;
+        sizeBytes -= IndexSize.reserveFor(key.length());
         if (KeyPage.count(page) == 1) {
             return new SiblingNodes(0);
         }
@@ -245,6 +271,7 @@ final class TreeWriter {
         }
         SiblingNodes nodes = new SiblingNodes(2);
         split(entries, 0, count, newest, nodes);
+        sizeBytes += sizeOf(nodes) - sizeOf(left) - sizeOf(right);
         return nodes;
     }
 }

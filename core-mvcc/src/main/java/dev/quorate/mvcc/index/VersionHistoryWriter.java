@@ -25,6 +25,10 @@ final class VersionHistoryWriter {
         return versions;
     }
 
+    long sizeBytes() {
+        return (lastMains.size() + (open ? 1L : 0L)) * VersionHistory.CHUNK_BYTES;
+    }
+
     /**
      * Appends the newest version of a key, which is being superseded.
      *

@@ -13,6 +13,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public interface VersionIndex {
+    /** Returns the memory of the index, with unpublished changes. */
+    IndexSize size();
+
     /**
      * Adds a version of a key.
      *

@@ -28,6 +28,7 @@ final class Driver {
     private final RaftConfig config;
     private final RaftCore core;
     private final LogTail tail;
+    private final Backlog backlog;
     private final LogStage logStage;
     private final ApplyQueue applyQueue;
     private final SnapshotTrigger snapshots;
@@ -44,6 +45,7 @@ final class Driver {
         this.transport = transport;
         core = parts.core();
         tail = parts.tail();
+        backlog = parts.backlog();
         logStage = parts.logStage();
         applyQueue = parts.applyQueue();
         snapshots = parts.snapshots();
@@ -96,6 +98,7 @@ final class Driver {
                 .entries(entries)
                 .build());
         long index = core.appliedIndex();
+        backlog.applied(index);
         releaseApplied(index);
         snapshots.applied(index, bytes);
     }
@@ -190,6 +193,7 @@ final class Driver {
             for (int i = 0; i < messages.size(); i++) {
                 Message message = messages.get(i);
                 if (message.to() == Message.LOG_STORAGE) {
+                    addToBacklog(message);
                     logStage.append(withVoteRequests(message, voteRequests), ready.mustSync());
                 } else if (message.to() == Message.STATE_MACHINE) {
                     applyQueue.add(message.entries());
@@ -210,7 +214,16 @@ final class Driver {
             }
             campaignIfSoleVoter();
         }
+        backlog.settle();
         applyQueue.offer();
+    }
+
+    private void addToBacklog(Message write) {
+        Snapshot snapshot = write.snapshot();
+        if (snapshot != null) {
+            backlog.install(snapshot.index());
+        }
+        backlog.append(write.entries());
     }
 
     private void requestSnapshot(Message message) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.api.memory.MemoryShare;
 import org.apiguardian.api.API;
 
 /**
@@ -13,7 +14,7 @@ import org.apiguardian.api.API;
  * @param catchUpBytes more applied entries are kept while their total size is below this
  * @param catchUpBytesMax fewer applied entries are kept if their total size is above this
  * @param transferBytesMax limit of the applied entries that are kept for followers that are receiving a snapshot
- * @param pendingBytesMax limit of the proposals that are not applied yet; others are dropped
+ * @param pendingBytesMax limit of the proposals and entries that are not applied yet; others are dropped
  */
 @API(status = API.Status.INTERNAL)
 public record LogLimits(
@@ -25,31 +26,45 @@ public record LogLimits(
         long transferBytesMax,
         long pendingBytesMax) {
     /**
-     * The smallest machines give the server a heap of 400 MiB. A member that was killed reads the entries that its
-     * storage had not made durable into memory, about twice this size.
+     * A member that was killed reads the entries that its storage had not made durable into memory, about twice this
+     * size. A small budget lowers it.
      */
     private static final long SNAPSHOT_BYTES = 64L << 20;
 
     /** Default of etcd's {@code --snapshot-catchup-entries}. */
     private static final long CATCH_UP_ENTRIES = 5_000;
 
+    /** Proposals up to this size, such as grants and revocations of leases, may use all of the room. */
+    private static final int TINY_BYTES = 1024;
+
     /**
-     * Returns the limits for a process.
+     * Returns the limits for a member.
      *
      * @param snapshotEntries number of entries between two snapshots of the log
      * @param catchUpEntries number of applied entries to keep for slow followers. If it is below etcd's default, it is
      *     an upper limit too
-     * @param heapBytes maximum heap size
+     * @param shareBytes share of the memory budget for entries
      * @return the limits
      */
-    public static LogLimits of(long snapshotEntries, long catchUpEntries, long heapBytes) {
+    public static LogLimits of(long snapshotEntries, long catchUpEntries, long shareBytes) {
         return new LogLimits(
                 snapshotEntries,
-                SNAPSHOT_BYTES,
+                Math.min(SNAPSHOT_BYTES, shareBytes),
                 catchUpEntries,
-                catchUpEntries < CATCH_UP_ENTRIES ? 0 : Math.min(32L << 20, heapBytes / 16),
-                Math.min(64L << 20, heapBytes / 8),
-                Math.min(256L << 20, heapBytes / 4),
-                Math.min(256L << 20, heapBytes / 8));
+                catchUpEntries < CATCH_UP_ENTRIES ? 0 : Math.min(32L << 20, shareBytes / 2),
+                Math.min(64L << 20, shareBytes),
+                Math.min(256L << 20, shareBytes),
+                Math.min(256L << 20, shareBytes));
+    }
+
+    /**
+     * Returns the size of the pending entries up to which one more proposal is accepted. Larger proposals stop earlier,
+     * so that they cannot lock out smaller ones.
+     */
+    long ceilingBytes(int proposalBytes) {
+        if (proposalBytes <= TINY_BYTES) {
+            return pendingBytesMax;
+        }
+        return proposalBytes <= MemoryShare.SMALL_BYTES ? pendingBytesMax / 4 * 3 : pendingBytesMax / 2;
     }
 }

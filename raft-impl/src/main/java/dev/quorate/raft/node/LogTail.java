@@ -24,6 +24,7 @@ final class LogTail implements LogStorage {
     private final ConfState startConfState;
     private EntryWindow entries;
     private long bytes; // total size of the entries in memory
+    private long appliedBytes; // part of them that is applied
     private final TreeMap<Long, Long> termsByFirstIndex = new TreeMap<>();
     private final TreeMap<Long, ConfState> confStatesByIndex = new TreeMap<>();
     private long snapshotIndex;
@@ -52,6 +53,7 @@ final class LogTail implements LogStorage {
         confStatesByIndex.put(snapshot.index(), snapshot.confState());
         confStatesByIndex.put(applied, confState);
         append(contiguous ? loaded : loaded.subList(1, loaded.size()));
+        appliedBytes = size(firstIndex(), applied);
     }
 
     /** Appends durable entries. They replace existing ones from the first new index on. */
@@ -81,7 +83,8 @@ final class LogTail implements LogStorage {
         confStatesByIndex.put(index, confState);
     }
 
-    private static long size(Entry entry) {
+    /** Returns the memory that an entry takes. */
+    static long size(Entry entry) {
         return (long) entry.data().length() + ENTRY_BYTES;
     }
 
@@ -94,6 +97,7 @@ final class LogTail implements LogStorage {
      * @param bytesMax entries from {@code needed} on are dropped too while the total size is above this
      */
     void applied(long index, long needed, long bytesMin, long bytesMax) {
+        appliedBytes += size(applied + 1, index);
         applied = Math.max(applied, index); // a batch may end after a later snapshot was installed in the log
         long first = firstIndex();
         long dropped = 0;
@@ -103,7 +107,36 @@ final class LogTail implements LogStorage {
         for (; first <= index && bytes - dropped > bytesMax; first++) {
             dropped += size(entries.get(first));
         }
-        bytes -= dropped;
+        dropBefore(first, dropped);
+    }
+
+    /** Drops the oldest applied entries until the rest take at most the given bytes. */
+    void limitApplied(long bytesMax) {
+        long first = firstIndex();
+        long dropped = 0;
+        for (; first <= applied && appliedBytes - dropped > bytesMax; first++) {
+            dropped += size(entries.get(first));
+        }
+        if (dropped > 0) {
+            dropBefore(first, dropped);
+        }
+    }
+
+    long appliedBytes() {
+        return appliedBytes;
+    }
+
+    private long size(long first, long last) {
+        long sum = 0;
+        for (long i = first; i <= last; i++) {
+            sum += size(entries.get(i));
+        }
+        return sum;
+    }
+
+    private void dropBefore(long first, long droppedBytes) {
+        bytes -= droppedBytes;
+        appliedBytes -= droppedBytes;
         entries.dropBefore(first);
         dropOldTerms();
     }
@@ -143,6 +176,7 @@ final class LogTail implements LogStorage {
     void install(SnapshotMark mark) {
         entries = new EntryWindow(mark.index() + 1);
         bytes = 0;
+        appliedBytes = 0;
         snapshotIndex = mark.index();
         applied = mark.index();
         termsByFirstIndex.clear();

@@ -11,6 +11,7 @@ import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Proposals that the core has not accepted yet. All queued commands are proposed together, so the costs per message
@@ -33,27 +34,39 @@ final class ProposalQueue {
     record Change(ConfChange change, DropListener listener) {}
 
     private final RaftCore core;
-    private final long pendingBytesMax;
+    private final RaftConfig config;
+    private final LongSupplier backlogBytes;
     private final int waitTicksMax;
     private final List<Command> commands = new ArrayList<>();
     private final List<Bytes> payloads = new ArrayList<>(); // data of the commands
     private final List<Change> changes = new ArrayList<>();
     private boolean hasBoundCommands; // whether a command is bound to a term
-    private long pendingBytes; // size of the proposals that were accepted here and are not applied yet
+    private long queuedBytes;
+    private long forwardedBytes; // passed to the leader in this period, and not applied yet
+    private long oldForwardedBytes; // the same for the previous period
     private int waitedTicks; // age of the oldest proposal
-    private int ticksSinceApplied; // ticks since the last applied entry
+    private int periodTicks; // age of this period, which lasts for the request timeout
 
-    ProposalQueue(RaftCore core, long pendingBytesMax, int waitTicksMax) {
+    /** @param backlogBytes returns the size of the entries of the log that are not applied yet */
+    ProposalQueue(RaftCore core, RaftConfig config, LongSupplier backlogBytes) {
         this.core = core;
-        this.pendingBytesMax = pendingBytesMax;
-        this.waitTicksMax = waitTicksMax;
+        this.config = config;
+        this.backlogBytes = backlogBytes;
+        this.waitTicksMax = config.times().requestTicks();
+    }
+
+    long queuedBytes() {
+        return queuedBytes;
     }
 
     void add(Command command) {
-        if (pendingBytes > pendingBytesMax) {
+        // A forwarded proposal joins the backlog when the leader sends it back.
+        long pendingBytes = queuedBytes + Math.max(backlogBytes.getAsLong(), forwardedBytes + oldForwardedBytes);
+        if (pendingBytes > config.limits().ceilingBytes(command.data().length())) {
+            config.memory().countRefusal();
             command.listener().dropped(DropReason.OVERLOADED);
         } else {
-            pendingBytes += command.data().length();
+            queuedBytes += command.data().length();
             commands.add(command);
             payloads.add(command.data());
             hasBoundCommands |= command.term() != ANY_TERM;
@@ -97,7 +110,7 @@ final class ProposalQueue {
                 payloads.add(command.data());
                 hasBoundCommands |= command.term() != ANY_TERM;
             } else {
-                pendingBytes -= command.data().length();
+                queuedBytes -= command.data().length();
                 command.listener().dropped(DropReason.NOT_LEADER);
             }
         }
@@ -119,6 +132,8 @@ final class ProposalQueue {
             if (core.propose(payloads.subList(proposed, end)) != StepResult.OK) {
                 break;
             }
+            queuedBytes -= bytes;
+            forwardedBytes += core.role() == Role.LEADER ? 0 : bytes;
             proposed = end;
         }
         commands.subList(0, proposed).clear();
@@ -139,19 +154,20 @@ final class ProposalQueue {
 
     /**
      * Stops counting proposals that were lost on the way to the leader. They would be counted forever otherwise. They
-     * count as lost if nothing was applied for the request timeout.
+     * count as lost after one to two request timeouts.
      */
     private void expireForwarded() {
-        ticksSinceApplied++;
-        if (ticksSinceApplied >= waitTicksMax && core.role() != Role.LEADER) {
-            ticksSinceApplied = 0;
-            leaderChanged();
+        periodTicks++;
+        if (periodTicks >= waitTicksMax) {
+            periodTicks = 0;
+            oldForwardedBytes = forwardedBytes;
+            forwardedBytes = 0;
         }
     }
 
     void dropAll(DropReason reason) {
         for (Command command : commands) {
-            pendingBytes -= command.data().length();
+            queuedBytes -= command.data().length();
             command.listener().dropped(reason);
         }
         changes.forEach(change -> change.listener().dropped(reason));
@@ -164,15 +180,14 @@ final class ProposalQueue {
 
     /** Called for each applied entry, including those that other members have proposed. */
     void applied(int bytes) {
-        ticksSinceApplied = 0;
-        pendingBytes = Math.max(0, pendingBytes - bytes);
+        long old = Math.min(oldForwardedBytes, bytes);
+        oldForwardedBytes -= old;
+        forwardedBytes = Math.max(0, forwardedBytes - (bytes - old));
     }
 
     /** Stops counting proposals that were forwarded to the previous leader, since their outcome is unknown. */
     void leaderChanged() {
-        pendingBytes = 0;
-        for (Bytes data : payloads) {
-            pendingBytes += data.length();
-        }
+        forwardedBytes = 0;
+        oldForwardedBytes = 0;
     }
 }

@@ -78,6 +78,7 @@ public final class RaftNode implements Consensus {
 
     // Confined to the thread that runs the mailbox.
     private final Driver driver;
+    private final EntryMemory memory;
     private final ElectionLog electionLog = new ElectionLog();
     private final ProposalQueue proposals;
     private final PendingReads reads;
@@ -123,15 +124,18 @@ public final class RaftNode implements Consensus {
                 this::fail);
         applyStage = new ApplyStage(stateMachine, ports.workers(), mailbox::post, this::fail);
         logStage = new LogStage(log, config, tail.hardState(), ports.workers(), new LogListener());
-        proposals = new ProposalQueue(
-                core, config.limits().pendingBytesMax(), config.times().requestTicks());
+        Backlog backlog = new Backlog(tail, applied);
+        memory = new EntryMemory(core, tail, backlog, config);
+        proposals = new ProposalQueue(core, config, backlog::bytes);
         reads = new PendingReads(core, config.memberId(), config.times().requestTicks(), ports.random());
         electionTickAdvance = new InitialElectionTickAdvance(core, config, transport);
         deadLeaderDetector = new DeadLeaderDetector(core, config, ports.random());
         stallDetector = new LeaderStallDetector(core, tail, config.times());
         ApplyQueue applyQueue = new ApplyQueue(applyStage, logStage);
         driver = new Driver(
-                config, new NodeParts(core, tail, logStage, applyQueue, snapshots, proposals, reads), transport);
+                config,
+                new NodeParts(core, tail, backlog, logStage, applyQueue, snapshots, proposals, reads),
+                transport);
     }
 
     /**
@@ -155,6 +159,8 @@ public final class RaftNode implements Consensus {
                 .messageBytesMax(MESSAGE_BYTES_MAX)
                 .applyBytesMax(APPLY_BYTES_MAX)
                 .inflightMessagesMax(INFLIGHT_MESSAGES_MAX)
+                // The queue of a follower that does not read retains entries which the log tail has dropped.
+                .inflightBytesMax(Math.max(MESSAGE_BYTES_MAX, config.memory().limitBytes() / 4))
                 .checkQuorum(true)
                 .preVote(config.times().preVote())
                 .asyncStorage(true)
@@ -263,6 +269,7 @@ public final class RaftNode implements Consensus {
                 reads.requestIndex();
                 driver.processReady();
                 publishStatus();
+                memory.update(proposals.queuedBytes());
             }
         } catch (RuntimeException | Error e) {
             fail(e);
@@ -270,6 +277,7 @@ public final class RaftNode implements Consensus {
         if (stopped) {
             proposals.dropAll(DropReason.STOPPED);
             reads.failAll(DropReason.STOPPED);
+            memory.release();
         }
     }
 
@@ -294,7 +302,7 @@ public final class RaftNode implements Consensus {
         } else if (message instanceof ApplyStage.Applied applied) {
             driver.applied(applied);
         } else if (message instanceof Message received) {
-            core.step(received);
+            receive(received);
         } else if (message instanceof ReadIndexListener read) {
             if (!stopped) {
                 reads.add(read);
@@ -303,6 +311,13 @@ public final class RaftNode implements Consensus {
             tick();
         } else {
             handleRare(message);
+        }
+    }
+
+    private void receive(Message message) {
+        Message admitted = memory.admit(message);
+        if (admitted != null) {
+            core.step(admitted);
         }
     }
 

@@ -43,9 +43,16 @@ final class ManualCluster implements World {
     }
 
     ManualCluster(int count, boolean electionTickAdvance) {
+        this(count, electionTickAdvance, null);
+    }
+
+    /** Starts members with other limits than the small default ones. */
+    ManualCluster(int count, boolean electionTickAdvance, @Nullable LogLimits limits) {
         NodeTimes times =
                 new NodeTimes(Duration.ofMillis(100), ELECTION_TICKS, false, REQUEST_TICKS, electionTickAdvance);
-        settings = SimulatedMemberSettings.of(8, 2, 1000, times);
+        settings = limits == null
+                ? SimulatedMemberSettings.of(8, 2, 1000, times)
+                : new SimulatedMemberSettings(limits, times);
         List<Entry> entries = new ArrayList<>();
         for (long id = 1; id <= count; id++) {
             ConfChange change = new ConfChange(0, ConfChange.Type.ADD_NODE, id, Bytes.EMPTY);

@@ -4,6 +4,7 @@ package dev.quorate.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.raft.core.Role;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus.DropReason;
@@ -326,7 +327,7 @@ final class RaftNodeClusterTest {
         cluster.dropMessages();
         assertThat(cluster.history().lastDrop()).isEqualTo(DropReason.OVERLOADED);
 
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 2 * ManualCluster.REQUEST_TICKS; i++) {
             cluster.tick(1, 1);
             cluster.settle();
             cluster.tick(2, 1);
@@ -342,7 +343,9 @@ final class RaftNodeClusterTest {
     @Test
     void followersForwardProposalsInMessagesOfBoundedSize() {
         ManualCluster cluster = ledBy(3, 1);
-        ProposalQueue proposals = new ProposalQueue(cluster.core(2), Long.MAX_VALUE, 10);
+        RaftConfig config = new RaftConfig(
+                2, LogLimits.of(8, 2, 1 << 30), NodeTimes.of(100, 1000, true, true), new MemoryShare(1 << 30));
+        ProposalQueue proposals = new ProposalQueue(cluster.core(2), config, () -> 0);
         for (int length : new int[] {600_000, 400_000, 600_000, 3_000_000, 1}) {
             proposals.add(
                     new ProposalQueue.Command(Bytes.wrap(new byte[length]), ProposalQueue.ANY_TERM, reason -> {}));

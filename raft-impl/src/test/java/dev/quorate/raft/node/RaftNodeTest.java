@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Consensus.DropReason;
@@ -86,7 +87,7 @@ final class RaftNodeTest {
     }
 
     private RaftNode start(LogLimits limits, StoredLog stored) {
-        RaftConfig config = new RaftConfig(SELF, limits, TIMES);
+        RaftConfig config = new RaftConfig(SELF, limits, TIMES, new MemoryShare(Long.MAX_VALUE));
         NodePorts ports = new NodePorts(
                 log,
                 machine,
@@ -195,7 +196,9 @@ final class RaftNodeTest {
     @Test
     void batchesAllQueuedEntriesIntoOneWrite() throws InterruptedException {
         machine.startAt(1);
-        RaftNode node = start();
+        RaftNode node = start(
+                LogLimits.of(1000, 10, 1 << 20),
+                new StoredLog(new HardState(1, 0, 1), SnapshotMark.NONE, List.of(FIRST)));
         log.allow(1);
         log.awaitWrites(2); // the vote is written, the empty entry of the new term is not
         for (int i = 0; i < 50; i++) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.simulation.SimulatedLog;
@@ -42,6 +43,8 @@ final class SimulatedLife extends SimulatedProcess {
         int looks;
     }
 
+    private MemoryShare memory = new MemoryShare(0);
+
     SimulatedLife(SimulatedMember member, World world) {
         super(member.id());
         this.member = member;
@@ -50,9 +53,15 @@ final class SimulatedLife extends SimulatedProcess {
         clients = new SimulatedClients(this, world.history());
     }
 
+    MemoryShare memory() {
+        return memory;
+    }
+
     void start(SimulatedMemberSettings settings) {
+        LogLimits limits = settings.limits();
+        memory = new MemoryShare(Math.max(limits.transferBytesMax(), limits.pendingBytesMax()));
         SimulatedDisk disk = member.disk();
-        RaftConfig config = new RaftConfig(member.id(), settings.limits(), settings.times());
+        RaftConfig config = new RaftConfig(member.id(), settings.limits(), settings.times(), memory);
         StoredLog stored = new StoredLog(disk.state(), disk.mark(), entries(disk));
         Ticker ticker = (interval, task) -> {
             tick = task;

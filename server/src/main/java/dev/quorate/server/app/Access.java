@@ -122,6 +122,11 @@ final class Access {
         });
     }
 
+    /** Runs a step before the proposal of a request, if the caller has the permissions for that request. */
+    <T> CompletableFuture<T> permitted(RequestOp request, Supplier<CompletableFuture<T>> step) {
+        return checked((auth, identity) -> control.rules().require(auth, identity, request), step);
+    }
+
     /** Executes a request that requires the role {@code root}. */
     <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> request) {
         return checked(AuthState::requireAdmin, request);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies committed entries to the state of this member. It is the only writer of replicated state.
  *
- * <p>One call of {@link #apply(List)} works in this order:
+ * <p>Each batch of {@link #apply(List)} is applied in this order:
  *
  * <ol>
  *   <li>apply each entry to the state in memory, and collect its rows in one write batch;
@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Physical compaction writes to the same storage under the same lock ({@link #runExclusively}).
  */
 final class Applier implements StateMachine {
+    /** Size of a write batch at which it takes no further entry. A short entry can delete very many keys. */
+    private static final int BATCH_BYTES_MAX = 2 << 20;
+
     private final StorageEngine engine;
     private final MvccWriter writer;
     private final CommandTarget commands;
@@ -56,6 +59,7 @@ final class Applier implements StateMachine {
     private final LeaderTracker leaders;
     private final Consumer<List<RevisionChanges>> watchers;
     private final RequestTimes times;
+    private final KeyMemory memory;
     private final SnapshotTransfer transfer;
     private final Stopwatch commits;
     private final WriteBatch batch = new WriteBatch();
@@ -76,9 +80,14 @@ final class Applier implements StateMachine {
      * @param leaders receives the first entry of each term
      * @param watchers receives the changes of keys
      * @param times measures requests
+     * @param memory measures the key index and the leases
      */
     record ApplyListeners(
-            AppliedWaits waits, LeaderTracker leaders, Consumer<List<RevisionChanges>> watchers, RequestTimes times) {}
+            AppliedWaits waits,
+            LeaderTracker leaders,
+            Consumer<List<RevisionChanges>> watchers,
+            RequestTimes times,
+            KeyMemory memory) {}
 
     Applier(
             StorageEngine engine,
@@ -97,6 +106,7 @@ final class Applier implements StateMachine {
         this.leaders = listeners.leaders();
         this.watchers = listeners.watchers();
         this.times = listeners.times();
+        this.memory = listeners.memory();
         this.transfer = transfer;
         this.commits = commits;
     }
@@ -108,26 +118,41 @@ final class Applier implements StateMachine {
 
     @Override
     public List<Long> apply(List<Entry> entries) {
-        List<RevisionChanges> changes;
+        int next = 0;
+        while (next < entries.size()) {
+            next = applyBatch(entries, next);
+        }
+        if (rejectedConfChanges.isEmpty()) {
+            return List.of();
+        }
+        List<Long> indexes = List.copyOf(rejectedConfChanges);
+        rejectedConfChanges.clear();
+        return indexes;
+    }
+
+    /** Applies the entries from a position on that fit into one write batch, and returns the position after them. */
+    private int applyBatch(List<Entry> entries, int from) {
+        int next = from;
         synchronized (this) {
-            batch.clear();
             writer.begin(batch);
-            for (Entry entry : entries) {
-                apply(entry);
-            }
-            Entry last = entries.get(entries.size() - 1);
+            do {
+                apply(entries.get(next++));
+            } while (next < entries.size() && batch.sizeBytes() < BATCH_BYTES_MAX);
+            Entry last = entries.get(next - 1);
             batch.put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(last.index()));
             if (last.term() != appliedTerm) {
                 appliedTerm = last.term();
                 batch.put(Buckets.META, Buckets.TERM, Buckets.longBytes(appliedTerm));
             }
             engine.write(batch, last.index());
+            batch.clear();
             writer.publish();
+            memory.measure();
             boolean downgraded = members.updateClusterVersion();
             if (downgraded) {
                 snapshotRequested.set(true); // an older server reads the log from the last snapshot on
             }
-            changes = writer.takeChanges();
+            List<RevisionChanges> changes = writer.takeChanges();
             if (!changes.isEmpty()) {
                 watchers.accept(changes);
             }
@@ -143,12 +168,7 @@ final class Applier implements StateMachine {
         }
         times.applied(appliedProposals);
         appliedProposals.clear();
-        if (rejectedConfChanges.isEmpty()) {
-            return List.of();
-        }
-        List<Long> indexes = List.copyOf(rejectedConfChanges);
-        rejectedConfChanges.clear();
-        return indexes;
+        return next;
     }
 
     @Override
@@ -214,6 +234,7 @@ final class Applier implements StateMachine {
                 if (own.size() > 0) {
                     engine.write(own, waits.applied());
                 }
+                memory.measure();
                 return true;
             }
         }
@@ -262,6 +283,7 @@ final class Applier implements StateMachine {
         try {
             synchronized (this) {
                 transfer.install(snapshot);
+                memory.measure();
                 appliedTerm = snapshot.term();
                 waits.advance(snapshot.index());
             }

@@ -52,6 +52,7 @@ final class KvService implements Kv {
     private final LinearizableReads reads;
     private final Headers headers;
     private final QuotaAlarmer quota;
+    private final KeyMemory keyMemory;
     private final Compactor compactor;
     private final StorageEngine engine;
     private final int streamChunkBytes;
@@ -74,6 +75,7 @@ final class KvService implements Kv {
         this.headers = headers;
         this.compactor = state.support().compactor();
         this.quota = quota;
+        this.keyMemory = state.support().memory();
         this.counts = state.support().counts();
         this.times = state.support().times();
         this.checks = new TxnChecks(settings.txnOpsMax());
@@ -90,6 +92,7 @@ final class KvService implements Kv {
         this.headers = shared.headers;
         this.compactor = shared.compactor;
         this.quota = shared.quota;
+        this.keyMemory = shared.keyMemory;
         this.counts = shared.counts;
         this.times = shared.times;
         this.checks = shared.checks;
@@ -215,7 +218,8 @@ final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return request.prevKv() ? propose(request, new Command.Put(request)) : access.propose(new Command.Put(request));
+        Command.Put put = new Command.Put(request);
+        return keyMemory.admit(request, access, () -> request.prevKv() ? propose(request, put) : access.propose(put));
     }
 
     private <R> CompletableFuture<R> propose(RequestOp request, Command<R> command) {
@@ -230,7 +234,7 @@ final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return propose(request, new Command.DeleteRange(request));
+        return keyMemory.admit(request, access, () -> propose(request, new Command.DeleteRange(request)));
     }
 
     @Override
@@ -258,7 +262,7 @@ final class KvService implements Kv {
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));
         }
-        return propose.apply(new Command.Txn(request));
+        return keyMemory.admit(request, access, () -> propose.apply(new Command.Txn(request)));
     }
 
     private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {

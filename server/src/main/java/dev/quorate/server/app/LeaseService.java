@@ -40,6 +40,7 @@ final class LeaseService implements Leases {
     private final MvccStore store;
     private final LeaderTracker leaders;
     private final KvService.QuotaAlarmer quota;
+    private final KeyMemory keyMemory;
     private final Clock clock;
     private final boolean fastKeepAlive;
 
@@ -72,6 +73,7 @@ final class LeaseService implements Leases {
         this.pauseDetector = leadership.pauseDetector();
         this.fastKeepAlive = leadership.fastKeepAlive();
         this.quota = quota;
+        this.keyMemory = state.support().memory();
         this.clock = clock;
     }
 
@@ -88,6 +90,7 @@ final class LeaseService implements Leases {
         this.pauseDetector = shared.pauseDetector;
         this.fastKeepAlive = shared.fastKeepAlive;
         this.quota = shared.quota;
+        this.keyMemory = shared.keyMemory;
         this.clock = shared.clock;
     }
 
@@ -106,7 +109,8 @@ final class LeaseService implements Leases {
         while (id == 0) {
             id = proposals.nextId() & Long.MAX_VALUE;
         }
-        return access.propose(new Command.LeaseGrant(new LeaseGrantRequest(request.ttlSeconds(), id)));
+        Command.LeaseGrant grant = new Command.LeaseGrant(new LeaseGrantRequest(request.ttlSeconds(), id));
+        return keyMemory.admitLease(access, () -> access.propose(grant));
     }
 
     @Override

@@ -126,7 +126,11 @@ public final class Member {
                 commandTarget(),
                 members,
                 new Applier.ApplyListeners(
-                        waits, leaders, watches::offer, state.support().times()),
+                        waits,
+                        leaders,
+                        watches::offer,
+                        state.support().times(),
+                        state.support().memory()),
                 new SnapshotTransfer(state, environment, received, this::onInstalled),
                 new Stopwatch(
                         environment.clock(),

@@ -60,7 +60,7 @@ record MemberState(
         return new MemberState(
                 engine,
                 store,
-                KeyStoreSupport.of(engine, store, settings, environment),
+                KeyStoreSupport.of(engine, store, lessor, settings, environment),
                 lessor,
                 restoreMembership(engine),
                 new AlarmStore(storedAlarms(engine)),

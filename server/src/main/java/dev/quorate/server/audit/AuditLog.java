@@ -2,6 +2,7 @@
 package dev.quorate.server.audit;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
@@ -35,6 +36,8 @@ public final class AuditLog implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     private final AuditFile file;
+    private final MemoryShare memory;
+    private final long pendingBytesMax;
     private final Clock clock;
     private final Metrics.Counter droppedTotal;
     private final Queue<AuditEntry> pending = new ConcurrentLinkedQueue<>();
@@ -45,7 +48,9 @@ public final class AuditLog implements Runnable {
     /** Only used by the writer thread. */
     private boolean failing;
 
-    private AuditLog(AuditFile file, Clock clock, Metrics metrics) {
+    private AuditLog(AuditFile file, Clock clock, Metrics metrics, MemoryShare memory) {
+        this.memory = memory;
+        pendingBytesMax = Math.min(PENDING_BYTES_MAX, memory.limitBytes() / 8);
         this.file = file;
         this.clock = clock;
         droppedTotal =
@@ -58,11 +63,12 @@ public final class AuditLog implements Runnable {
      * @param target path of a file, to which lines are appended, or {@code stdout}
      * @param clock the clock
      * @param metrics receives the number of dropped lines
+     * @param memory pending lines may take an eighth of it
      * @return the log; the caller runs it on a thread of its own, and stops it
      * @throws IOException if the file cannot be opened
      */
-    public static AuditLog open(String target, Clock clock, Metrics metrics) throws IOException {
-        return new AuditLog(AuditFile.open(target), clock, metrics);
+    public static AuditLog open(String target, Clock clock, Metrics metrics, MemoryShare memory) throws IOException {
+        return new AuditLog(AuditFile.open(target), clock, metrics, memory);
     }
 
     long wallMillis() {
@@ -72,10 +78,12 @@ public final class AuditLog implements Runnable {
     /** Adds a line. Does not block. */
     void add(AuditEntry entry) {
         long size = entry.sizeBytes();
-        if (pendingBytes.addAndGet(size) > PENDING_BYTES_MAX) {
+        if (pendingBytes.addAndGet(size) > pendingBytesMax) {
             pendingBytes.addAndGet(-size);
+            memory.countRefusal();
             drop(1);
         } else {
+            memory.take(size);
             pending.add(entry);
         }
     }
@@ -126,7 +134,9 @@ public final class AuditLog implements Runnable {
             }
             int count = 0;
             for (AuditEntry next = pending.poll(); next != null; next = pending.poll()) {
-                pendingBytes.addAndGet(-next.sizeBytes());
+                long size = next.sizeBytes();
+                pendingBytes.addAndGet(-size);
+                memory.release(size);
                 lines.append(next.toJson());
                 count++;
                 if (lines.length() > WRITE_CHARS_MAX) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.node.NodePorts;
@@ -108,7 +109,11 @@ public final class MemberAssembly {
                 consensus.preVote(),
                 consensus.initialElectionTickAdvance());
         return RaftNode.start(
-                new RaftConfig(settings.memberId(), limits, times),
+                new RaftConfig(
+                        settings.memberId(),
+                        limits,
+                        times,
+                        ports.environment().memory().share(MemoryBudget.Use.ENTRIES)),
                 stored,
                 new NodePorts(
                         log,

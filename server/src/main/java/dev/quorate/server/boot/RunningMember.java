@@ -90,11 +90,19 @@ public final class RunningMember implements AutoCloseable {
         this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
-        memory = MemoryBudget.ofJvm();
+        memory = budgetOf(config.service().memoryBytes());
         memory.register(metrics);
         clients = new ClientPorts(config.service().watchProgressInterval(), newReservation());
         peerPorts = newReservation();
         metricsPorts = newReservation();
+    }
+
+    private static MemoryBudget budgetOf(long bytes) {
+        if (bytes != 0 && bytes < MemoryBudget.BYTES_MIN) {
+            throw new BootException(
+                    "--memory-budget-bytes must be 0 or at least " + MemoryBudget.BYTES_MIN + ", not " + bytes);
+        }
+        return bytes == 0 ? MemoryBudget.ofJvm() : MemoryBudget.ofJvm(bytes);
     }
 
     private ReservedPorts newReservation() {
@@ -242,13 +250,12 @@ public final class RunningMember implements AutoCloseable {
         Threads threads = parts.own(new Threads(faults));
         Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords());
         steps.completed("load certificates and reserve ports");
-        LogLimits limits = logLimits();
         RemoteMembers remote = new RemoteMembers(
                 provider.orElse(null),
                 peerTls,
                 peerSockets(),
                 TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis()));
-        StoredMember stored = StoredMember.open(config, v2, remote, limits.catchUpBytesMax(), parts, clock, metrics);
+        StoredMember stored = StoredMember.open(config, v2, remote, memory, parts, clock, metrics);
         steps.completed("open storage and read log");
         parts.own(threads); // again, to be closed before the storage that its tasks read
         SnapshotFormat format =
@@ -289,7 +296,7 @@ public final class RunningMember implements AutoCloseable {
             RestoredHashes.check(stored, restored, remote);
             steps.completed("check for corruption");
         }
-        RaftNode node = startRaft(stored, start, assembly, limits, threads);
+        RaftNode node = startRaft(stored, start, assembly, StoredMember.logLimits(config, memory), threads);
         restored.join(node);
         restored.requireForReadiness(clients::areOpen);
         restored.stallDetector().watch("raft_ticks", threads.ticks());
@@ -303,18 +310,13 @@ public final class RunningMember implements AutoCloseable {
         threads.start("quorate-boot", () -> serve(restored, stored.identity(), certificates.clients()));
     }
 
-    private LogLimits logLimits() {
-        return LogLimits.of(
-                config.consensus().snapshotCount(), config.consensus().snapshotCatchUpEntries(), memory.heapBytes());
-    }
-
     private @Nullable AuditLog openAuditLog(Threads threads) {
         String target = config.service().auth().auditLog();
         if (target.isEmpty()) {
             return null;
         }
         try {
-            AuditLog log = AuditLog.open(target, clock, metrics);
+            AuditLog log = AuditLog.open(target, clock, metrics, memory.share(MemoryBudget.Use.CACHES));
             AutoCloseable writer = threads.start("quorate-audit", log);
             parts.own(() -> {
                 log.stop();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
@@ -10,6 +11,7 @@ import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.RaftLog;
@@ -53,7 +55,7 @@ record StoredMember(
             MemberConfig config,
             V2Data v2,
             RemoteMembers remote,
-            long catchUpBytesMax,
+            MemoryBudget memory,
             OpenParts parts,
             Clock clock,
             Metrics metrics) {
@@ -73,10 +75,14 @@ record StoredMember(
                     Buckets.ALL,
                     config.storage().commits().withSync(!config.storage().unsafeNoSync()),
                     clock,
-                    metrics));
+                    metrics,
+                    memory));
             v2.checkIfUnversioned(engine);
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
-            WalContent content = Wal.read(dataDir.wal(), StoreReplacement.storedIndex(engine), catchUpBytesMax)
+            WalContent content = Wal.read(
+                            dataDir.wal(),
+                            StoreReplacement.storedIndex(engine),
+                            logLimits(config, memory).catchUpBytesMax())
                     .orElse(null);
             if (content == null && bootstrap == null) { // the WAL files are empty
                 bootstrap = ClusterBootstrap.of(config, remote);
@@ -89,6 +95,13 @@ record StoredMember(
         }
         ClusterBootstrap bootstrap = ClusterBootstrap.of(config, remote);
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
+    }
+
+    static LogLimits logLimits(MemberConfig config, MemoryBudget memory) {
+        return LogLimits.of(
+                config.consensus().snapshotCount(),
+                config.consensus().snapshotCatchUpEntries(),
+                memory.share(MemoryBudget.Use.ENTRIES).limitBytes());
     }
 
     /**

@@ -8,15 +8,19 @@ import org.apiguardian.api.API;
 /**
  * Limits and background work of the key-value service. Immutable.
  *
- * @param quotaBytes size limit of the storage: 0 for 2 GiB, negative for no limit
+ * @param quotaBytes size limit of the storage: 0 for 2 GiB, or less with the engine {@code memory}; negative for no
+ *     limit
  * @param requestBytesMax maximum size of a request in bytes
  * @param txnOpsMax maximum number of operations in a transaction
  * @param watchProgressInterval interval between progress notifications of idle watches
  * @param leases handling of leases
  * @param compaction automatic compaction and its pace
  * @param auth tokens, passwords and the audit log
+ * @param memoryBytes part of the heap that the member divides into its memory budget, at least 32 MiB; 0 for all of the
+ *     heap, or half of it for an embedded member
  */
 @API(status = API.Status.EXPERIMENTAL)
+// More than seven components: one per limit or group of settings
 public record ServiceConfig(
         long quotaBytes,
         int requestBytesMax,
@@ -24,7 +28,8 @@ public record ServiceConfig(
         Duration watchProgressInterval,
         LeaseConfig leases,
         CompactionConfig compaction,
-        AuthConfig auth) {
+        AuthConfig auth,
+        long memoryBytes) {
     /** Defaults of etcd. */
     public static final ServiceConfig DEFAULTS = new ServiceConfig(
             0,
@@ -35,14 +40,39 @@ public record ServiceConfig(
             CompactionConfig.DEFAULTS,
             AuthConfig.DEFAULTS);
 
+    /** Creates settings with the default memory budget. */
+    public ServiceConfig(
+            long quotaBytes,
+            int requestBytesMax,
+            int txnOpsMax,
+            Duration watchProgressInterval,
+            LeaseConfig leases,
+            CompactionConfig compaction,
+            AuthConfig auth) {
+        this(quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, 0);
+    }
+
+    /**
+     * Returns a copy with another value of {@link #memoryBytes}.
+     *
+     * @param value part of the heap for the memory budget, at least 32 MiB; 0 for the default
+     * @return the copy
+     */
+    public ServiceConfig withMemoryBytes(long value) {
+        return new ServiceConfig(
+                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, value);
+    }
+
     /**
      * Returns a copy with another value of {@link #quotaBytes}.
      *
-     * @param value size limit of the storage: 0 for 2 GiB, negative for no limit
+     * @param value size limit of the storage: 0 for 2 GiB, or less with the engine {@code memory}; negative for no
+     *     limit
      * @return the copy
      */
     public ServiceConfig withQuotaBytes(long value) {
-        return new ServiceConfig(value, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth);
+        return new ServiceConfig(
+                value, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, memoryBytes);
     }
 
     /**
@@ -52,7 +82,8 @@ public record ServiceConfig(
      * @return the copy
      */
     public ServiceConfig withRequestBytesMax(int value) {
-        return new ServiceConfig(quotaBytes, value, txnOpsMax, watchProgressInterval, leases, compaction, auth);
+        return new ServiceConfig(
+                quotaBytes, value, txnOpsMax, watchProgressInterval, leases, compaction, auth, memoryBytes);
     }
 
     /**
@@ -62,7 +93,8 @@ public record ServiceConfig(
      * @return the copy
      */
     public ServiceConfig withTxnOpsMax(int value) {
-        return new ServiceConfig(quotaBytes, requestBytesMax, value, watchProgressInterval, leases, compaction, auth);
+        return new ServiceConfig(
+                quotaBytes, requestBytesMax, value, watchProgressInterval, leases, compaction, auth, memoryBytes);
     }
 
     /**
@@ -72,7 +104,7 @@ public record ServiceConfig(
      * @return the copy
      */
     public ServiceConfig withWatchProgressInterval(Duration value) {
-        return new ServiceConfig(quotaBytes, requestBytesMax, txnOpsMax, value, leases, compaction, auth);
+        return new ServiceConfig(quotaBytes, requestBytesMax, txnOpsMax, value, leases, compaction, auth, memoryBytes);
     }
 
     /**
@@ -83,7 +115,14 @@ public record ServiceConfig(
      */
     public ServiceConfig withLeases(UnaryOperator<LeaseConfig> change) {
         return new ServiceConfig(
-                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, change.apply(leases), compaction, auth);
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                change.apply(leases),
+                compaction,
+                auth,
+                memoryBytes);
     }
 
     /**
@@ -93,7 +132,8 @@ public record ServiceConfig(
      * @return the copy
      */
     public ServiceConfig withCompaction(CompactionConfig value) {
-        return new ServiceConfig(quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, value, auth);
+        return new ServiceConfig(
+                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, value, auth, memoryBytes);
     }
 
     /**
@@ -104,6 +144,13 @@ public record ServiceConfig(
      */
     public ServiceConfig withAuth(UnaryOperator<AuthConfig> change) {
         return new ServiceConfig(
-                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, change.apply(auth));
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                change.apply(auth),
+                memoryBytes);
     }
 }

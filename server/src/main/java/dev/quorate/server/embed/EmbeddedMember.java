@@ -11,12 +11,16 @@ import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.JvmMemory;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -276,11 +280,53 @@ public final class EmbeddedMember implements AutoCloseable {
          * Limits the size of the storage. When it is reached, writes fail until space is freed and the alarm is
          * cleared.
          *
-         * @param bytes the limit: 0 for 2 GiB, negative for no limit
+         * @param bytes the limit: 0 for 2 GiB, or for 18 % of the {@linkplain #memoryBytes memory budget} in memory;
+         *     negative for no limit
          * @return this builder
          */
         public Builder quotaBytes(long bytes) {
             return configure(now -> now.withService(service -> service.withQuotaBytes(bytes)));
+        }
+
+        /**
+         * Sets the part of the heap that the member may fill with requests, responses, caches and keys. Beyond it,
+         * calls wait or fail. Several members in one JVM should each get their own part.
+         *
+         * @param bytes at least 32 MiB; 0 for half of the heap
+         * @return this builder
+         */
+        public Builder memoryBytes(long bytes) {
+            return configure(now -> now.withService(service -> service.withMemoryBytes(bytes)));
+        }
+
+        /**
+         * Compacts the history periodically. Without compaction, every write takes space until the quota is reached.
+         *
+         * @param retention how long replaced values stay readable and watchable; zero disables compaction
+         * @return this builder
+         * @throws IllegalArgumentException if the retention is negative
+         */
+        public Builder autoCompaction(Duration retention) {
+            return autoCompaction(CompactionConfig.Mode.PERIODIC, retention.toNanos());
+        }
+
+        /**
+         * Compacts the history every five minutes, down to a number of revisions.
+         *
+         * @param revisions number of revisions to retain; 0 disables compaction
+         * @return this builder
+         * @throws IllegalArgumentException if the number is negative
+         */
+        public Builder autoCompactionRevisions(long revisions) {
+            return autoCompaction(CompactionConfig.Mode.REVISION, revisions);
+        }
+
+        private Builder autoCompaction(CompactionConfig.Mode mode, long retention) {
+            if (retention < 0) {
+                throw new IllegalArgumentException("the retention of the history is negative");
+            }
+            return configure(now -> now.withService(service -> service.withCompaction(
+                    service.compaction().withAutoMode(mode).withAutoRetention(retention))));
         }
 
         /**
@@ -381,11 +427,17 @@ public final class EmbeddedMember implements AutoCloseable {
 
         private RunningMember run() {
             Metrics receiver = metrics;
-            MemberConfig complete = withOwnUrls(config);
+            MemberConfig complete = withGuestBudget(withOwnUrls(config));
             if (receiver == null) {
                 receiver = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
             }
             return RunningMember.launch(complete, receiver, discardV2Data);
+        }
+
+        /** The other half of the heap is for the embedding program. */
+        private static MemberConfig withGuestBudget(MemberConfig config) {
+            long half = Math.max(MemoryBudget.BYTES_MIN, JvmMemory.heapBytes() / 2);
+            return config.withService(service -> service.memoryBytes() == 0 ? service.withMemoryBytes(half) : service);
         }
 
         /**

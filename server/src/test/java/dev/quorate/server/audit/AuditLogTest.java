@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
@@ -47,7 +48,7 @@ class AuditLogTest {
     @BeforeEach
     void open() throws IOException {
         file = folder.resolve("audit.log");
-        log = AuditLog.open(file.toString(), CLOCK, metrics);
+        log = AuditLog.open(file.toString(), CLOCK, metrics, new MemoryShare(1 << 30));
         audit = new CallAudit(log, Caller.client("", "", "10.0.0.1:5000"), caller -> "alice");
     }
 
@@ -146,7 +147,8 @@ class AuditLogTest {
     @Test
     void refusesAFileThatCannotBeOpened() {
         String missing = folder.resolve("missing/audit.log").toString();
-        assertThatThrownBy(() -> AuditLog.open(missing, CLOCK, metrics)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> AuditLog.open(missing, CLOCK, metrics, new MemoryShare(0)))
+                .isInstanceOf(IOException.class);
     }
 
     private void deny(String... names) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
@@ -41,6 +42,21 @@ public final class BboltEngineProvider implements StorageEngineProvider {
     public StorageEngine open(
             Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         return open(directory, buckets, commits, new CommitPhases(clock, metrics));
+    }
+
+    @Override
+    @API(status = API.Status.INTERNAL)
+    public StorageEngine open(
+            Path directory,
+            List<Bucket> buckets,
+            CommitSettings commits,
+            Clock clock,
+            Metrics metrics,
+            MemoryBudget memory) {
+        BboltSettings settings = BboltSettings.of(commits, memory);
+        memory.share(MemoryBudget.Use.CACHES).take(settings.cacheBytes() + settings.pendingBytesMax());
+        return BboltEngine.open(
+                new LocalDisk(commits.sync()), directory, buckets, settings, new CommitPhases(clock, metrics));
     }
 
     @Override

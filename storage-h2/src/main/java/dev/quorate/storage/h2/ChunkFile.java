@@ -11,8 +11,6 @@ import org.h2.mvstore.SingleFileStore;
  * therefore does not run.
  */
 final class ChunkFile extends SingleFileStore {
-    private static final int CACHE_MEGABYTES = 64;
-
     /** Sparse chunks are rewritten while less than this share of all chunks is live. */
     private static final int TOTAL_PERCENT = 70;
 
@@ -22,8 +20,8 @@ final class ChunkFile extends SingleFileStore {
     private static final int REWRITE_BYTES_MIN = 4 << 20;
     private static final int REWRITE_BYTES_MAX = 64 << 20;
 
-    ChunkFile() {
-        super(Map.of("cacheSize", CACHE_MEGABYTES));
+    ChunkFile(int cacheMegabytes) {
+        super(Map.of("cacheSize", cacheMegabytes));
         setRetentionTime(0); // the delay protects against reordered writes, which an AtomicFile does not have
     }
 

@@ -12,17 +12,19 @@ final class Committer extends Thread {
     private static final long BYTES_MAX = 16 << 20;
 
     private final MvStoreEngine engine;
+    private final long bytesMax;
     private long bytes;
     private boolean ended;
 
-    Committer(MvStoreEngine engine) {
+    Committer(MvStoreEngine engine, long bytesMax) {
         super("quorate-h2-commit");
         this.engine = engine;
+        this.bytesMax = Math.min(BYTES_MAX, bytesMax);
         setDaemon(true);
     }
 
     synchronized void wrote(int more) {
-        boolean much = bytes < BYTES_MAX && bytes + more >= BYTES_MAX;
+        boolean much = bytes < bytesMax && bytes + more >= bytesMax;
         bytes += more;
         if (much) {
             notifyAll();
@@ -42,7 +44,7 @@ final class Committer extends Thread {
 
     private synchronized boolean awaitChange() {
         long until = System.nanoTime() + INTERVAL_MILLIS * 1_000_000;
-        while (!ended && bytes < BYTES_MAX) {
+        while (!ended && bytes < bytesMax) {
             long left = (until - System.nanoTime()) / 1_000_000;
             if (left <= 0 && bytes > 0) {
                 break;

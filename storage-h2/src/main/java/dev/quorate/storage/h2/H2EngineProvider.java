@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
@@ -58,11 +62,30 @@ public final class H2EngineProvider implements StorageEngineProvider {
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
+    public StorageEngine open(
+            Path directory,
+            List<Bucket> buckets,
+            CommitSettings commits,
+            Clock clock,
+            Metrics metrics,
+            MemoryBudget memory) {
+        H2Limits limits = H2Limits.of(memory);
+        memory.share(MemoryBudget.Use.CACHES).take(limits.totalBytes());
+        return open(SCHEMES, directory, buckets, false, limits);
+    }
+
+    @Override
     public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
         return open(SCHEMES, directory, buckets, true);
     }
 
     static StorageEngine open(String scheme, Path directory, List<Bucket> buckets, boolean readOnly) {
+        return open(scheme, directory, buckets, readOnly, H2Limits.ofJvm());
+    }
+
+    private static StorageEngine open(
+            String scheme, Path directory, List<Bucket> buckets, boolean readOnly, H2Limits limits) {
         Path file = directory.resolve(FILE);
         String name = scheme + file.toAbsolutePath();
         FilePath path = FilePath.get(name);
@@ -71,7 +94,7 @@ public final class H2EngineProvider implements StorageEngineProvider {
                     "cannot open the store " + file + (readOnly ? ": it does not exist" : ": it is not writable"),
                     null);
         }
-        ChunkFile chunks = new ChunkFile();
+        ChunkFile chunks = new ChunkFile(limits.cacheMegabytes());
         MVStore store = null;
         try {
             chunks.open(name, readOnly, null);
@@ -81,7 +104,7 @@ public final class H2EngineProvider implements StorageEngineProvider {
                     .autoCommitBufferSize(0)
                     .open();
             store.setVersionsToKeep(0);
-            return new MvStoreEngine(store, file, buckets);
+            return new MvStoreEngine(store, file, buckets, limits.unsavedBytesMax());
         } catch (MVStoreException | IllegalArgumentException | OverlappingFileLockException e) {
             if (store != null) {
                 store.closeImmediately();

@@ -29,6 +29,6 @@ public final class MemoryEngineProvider implements StorageEngineProvider {
     public StorageEngine open(Path directory, List<Bucket> buckets) {
         MVStore store = new MVStore.Builder().autoCommitDisabled().open();
         store.setVersionsToKeep(0);
-        return new MvStoreEngine(store, null, buckets);
+        return new MvStoreEngine(store, null, buckets, Long.MAX_VALUE);
     }
 }

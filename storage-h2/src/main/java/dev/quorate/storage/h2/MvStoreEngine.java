@@ -50,7 +50,11 @@ final class MvStoreEngine implements StorageEngine {
     private static final int COPY_BYTES = 1 << 20;
     private static final String MARK_MAP = "quorate.mark";
 
+    /** Heap that a row takes beside its key and value: two array headers, and its place in a page. */
+    private static final int ROW_BYTES = 56;
+
     private final MVStore store;
+    private final long unsavedBytesMax;
     private final @Nullable Path file;
     private final MVMap<byte[], byte[]>[] maps;
     private final MVMap<byte[], byte[]> marks;
@@ -63,8 +67,9 @@ final class MvStoreEngine implements StorageEngine {
     private volatile boolean closed;
 
     @SuppressWarnings("unchecked") // creates an array of maps
-    MvStoreEngine(MVStore store, @Nullable Path file, List<Bucket> buckets) {
+    MvStoreEngine(MVStore store, @Nullable Path file, List<Bucket> buckets, long unsavedBytesMax) {
         this.store = store;
+        this.unsavedBytesMax = unsavedBytesMax;
         this.file = file;
         int last = buckets.stream().mapToInt(Bucket::number).max().orElse(0);
         maps = (MVMap<byte[], byte[]>[]) new MVMap<?, ?>[last + 1];
@@ -79,7 +84,7 @@ final class MvStoreEngine implements StorageEngine {
         if (file != null) {
             store.sync(); // fails if MVStore skipped damaged chunks while it searched for the newest version
         }
-        committer = file == null || store.isReadOnly() ? null : new Committer(this);
+        committer = file == null || store.isReadOnly() ? null : new Committer(this, unsavedBytesMax / 4);
         if (committer != null) {
             committer.start();
         }
@@ -134,6 +139,9 @@ final class MvStoreEngine implements StorageEngine {
         Committer background = committer;
         if (background != null) {
             background.wrote(batch.sizeBytes());
+            if (store.getUnsavedMemory() > unsavedBytesMax) {
+                flush(); // the disk is slower than the writer
+            }
         }
     }
 
@@ -164,16 +172,20 @@ final class MvStoreEngine implements StorageEngine {
                     .put(
                             Arrays.copyOfRange(data, keyOffset, keyOffset + keyLength),
                             Arrays.copyOfRange(data, valueOffset, valueOffset + valueLength));
-            liveBytes.addAndGet(valueLength - (before == null ? -keyLength : before.length));
+            liveBytes.addAndGet(valueLength - (before == null ? -keyLength - rowBytes() : before.length));
         }
 
         @Override
         public void delete(Bucket bucket, byte[] data, int keyOffset, int keyLength) {
             byte[] before = map(bucket).remove(Arrays.copyOfRange(data, keyOffset, keyOffset + keyLength));
             if (before != null) {
-                liveBytes.addAndGet(-keyLength - before.length);
+                liveBytes.addAndGet(-keyLength - rowBytes() - before.length);
             }
         }
+    }
+
+    private int rowBytes() {
+        return file == null ? ROW_BYTES : 0;
     }
 
     private void check() {

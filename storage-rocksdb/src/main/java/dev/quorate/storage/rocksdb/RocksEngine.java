@@ -92,11 +92,17 @@ final class RocksEngine implements StorageEngine {
      * Opens a store.
      *
      * @param clock measures write stalls; null to measure nothing
+     * @param budgetBytes size of the memory budget, which the buffers outside the heap follow
      */
     static RocksEngine open(
-            Path directory, List<Bucket> buckets, boolean readOnly, @Nullable Clock clock, Metrics metrics) {
+            Path directory,
+            List<Bucket> buckets,
+            boolean readOnly,
+            @Nullable Clock clock,
+            Metrics metrics,
+            long budgetBytes) {
         StoreLock lock = StoreLock.acquire(directory, readOnly);
-        RocksOptions options = new RocksOptions();
+        RocksOptions options = new RocksOptions(budgetBytes);
         RocksEngine engine = null;
         boolean opened = false;
         try {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
+import dev.quorate.api.memory.JvmMemory;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
@@ -39,20 +41,33 @@ public final class RocksEngineProvider implements StorageEngineProvider {
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
         load();
-        return RocksEngine.open(directory, buckets, false, null, Metrics.NONE);
+        return RocksEngine.open(directory, buckets, false, null, Metrics.NONE, JvmMemory.heapBytes());
     }
 
     @Override
     public StorageEngine open(
             Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         load();
-        return RocksEngine.open(directory, buckets, false, clock, metrics);
+        return RocksEngine.open(directory, buckets, false, clock, metrics, JvmMemory.heapBytes());
+    }
+
+    @Override
+    @API(status = API.Status.INTERNAL)
+    public StorageEngine open(
+            Path directory,
+            List<Bucket> buckets,
+            CommitSettings commits,
+            Clock clock,
+            Metrics metrics,
+            MemoryBudget memory) {
+        load();
+        return RocksEngine.open(directory, buckets, false, clock, metrics, memory.heapBytes());
     }
 
     @Override
     public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
         load();
-        return RocksEngine.open(directory, buckets, true, null, Metrics.NONE);
+        return RocksEngine.open(directory, buckets, true, null, Metrics.NONE, JvmMemory.heapBytes());
     }
 
     private static void load() {

@@ -15,22 +15,21 @@ import org.rocksdb.Options;
  * deletes them.
  *
  * <p>Memory: up to three memory tables and a block cache of the same size as one of them. The size is 64 MiB, or less
- * if the heap is smaller than 384 MiB, as in a small container.
+ * if the memory budget is smaller than 384 MiB, as in a small container.
  */
 final class RocksOptions implements AutoCloseable {
-    private static final long BUFFER_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 6);
-
-    private final Cache cache = new LRUCache(BUFFER_BYTES);
+    private final Cache cache;
     private final BloomFilter filter = new BloomFilter(10);
     private final Options options;
 
-    RocksOptions() {
+    RocksOptions(long budgetBytes) {
+        long bufferBytes = Math.min(64L << 20, budgetBytes / 6);
+        cache = new LRUCache(bufferBytes);
         options = new Options()
                 .setCreateIfMissing(true)
                 .setParanoidChecks(true)
                 .setAtomicFlush(true)
-                .setWriteBufferSize(BUFFER_BYTES)
+                .setWriteBufferSize(bufferBytes)
                 .setMaxWriteBufferNumber(3)
                 .setArenaBlockSize(256 << 10)
                 .setMaxBackgroundJobs(2)

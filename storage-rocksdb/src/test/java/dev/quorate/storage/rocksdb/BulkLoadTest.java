@@ -30,7 +30,7 @@ class BulkLoadTest {
             }
         }
 
-        try (RocksOptions options = new RocksOptions();
+        try (RocksOptions options = new RocksOptions(1 << 30);
                 RocksDB db = RocksDB.openReadOnly(options.options(), folder.toString())) {
             assertThat(db.getLiveFilesMetaData())
                     .extracting(LiveFileMetaData::smallestKey)

@@ -117,7 +117,7 @@ final class RocksUpkeepTest {
     }
 
     private void deleteAsOlderVersion(int from, int to, boolean withMark) throws RocksDBException {
-        try (RocksOptions options = new RocksOptions();
+        try (RocksOptions options = new RocksOptions(1 << 30);
                 RocksDB db = RocksDB.open(options.options(), directory.toString())) {
             for (int row = from; row < to; row++) {
                 db.delete(RocksEngine.prefixed(ROWS, Bytes.utf8(Integer.toString(100_000 + row))));
