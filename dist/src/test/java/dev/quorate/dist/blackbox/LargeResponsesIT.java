@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeResponsesIT {
     private static final int HEAP_MIB = Integer.getInteger("quorate.heap", 80);
     private static final int KEYS = Integer.getInteger("quorate.keys", 90);
+    private static final String SENT_BYTES = "etcd_network_client_grpc_sent_bytes_total";
     private static final int VALUE_BYTES = 1_000_000;
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(text("k")).setRangeEnd(text("l")).build();
@@ -158,10 +159,14 @@ class LargeResponsesIT {
     }
 
     private static double responsesMetric(String name) {
+        return metric("quorate_memory_" + name + "{share=\"responses\"}");
+    }
+
+    private static double metric(String series) {
         try (InputStream page = http(HttpRequest.newBuilder(), "/metrics").body()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> line.contains(name) && line.contains("responses"))
+                    .filter(line -> line.startsWith(series))
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                     .findFirst()
                     .orElseThrow();
@@ -253,9 +258,11 @@ class LargeResponsesIT {
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(text("b"))))
                 .build();
 
+        double sentBefore = metric(SENT_BYTES);
         TxnResponse response = call(channel, "Txn", request, TxnResponse.getDefaultInstance());
 
         assertAllKeys(response.getResponses(1).getResponseRange().getKvsList());
+        assertThat(metric(SENT_BYTES) - sentBefore).isEqualTo(response.getSerializedSize());
         awaitUnusedShare();
     }
 

@@ -48,15 +48,13 @@ final class CallCounters implements ServerInterceptor {
         receivedBytes = metrics.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "The total number of bytes received from grpc clients.");
-        sentBytes = metrics.counter(
-                "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.");
+        sentBytes = sentBytes(metrics);
     }
 
-    /** Counts bytes that a call has sent without {@link ServerCall#sendMessage}. */
-    static void countSent(ServerCall<?, ?> call, int bytes) {
-        if (call instanceof Counted<?, ?> counted) {
-            counted.countSent(bytes);
-        }
+    /** Returns the counter of sent bytes, also for calls that write without {@link ServerCall#sendMessage}. */
+    static Metrics.Counter sentBytes(Metrics metrics) {
+        return metrics.counter(
+                "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.");
     }
 
     /** Registers the metrics of a method, so that they are reported as zero before the first call. */
@@ -173,10 +171,6 @@ final class CallCounters implements ServerInterceptor {
         void cancelled() {
             Deadline deadline = unary ? Context.current().getDeadline() : null;
             end(deadline != null && deadline.isExpired() ? Status.Code.DEADLINE_EXCEEDED : Status.Code.CANCELLED);
-        }
-
-        void countSent(int bytes) {
-            sentBytes.add(bytes);
         }
 
         void end(Status.Code code) {

@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.wire.rpc.OutgoingResponse;
 import dev.quorate.wire.rpc.ReaderTimeout;
 import io.grpc.Metadata;
@@ -27,15 +28,18 @@ final class PieceWriter {
     private final CallStream stream;
     private final ReaderTimeout timeout;
     private final Executor pool;
+    private final Metrics.Counter sentBytes;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private @Nullable OutgoingResponse response; // null after the end
     private int unsentPrefix; // length of the message, until it is written
 
-    PieceWriter(ServerCall<?, ?> call, CallStream stream, ReaderTimeout timeout, Executor pool) {
+    PieceWriter(
+            ServerCall<?, ?> call, CallStream stream, ReaderTimeout timeout, Executor pool, Metrics.Counter sentBytes) {
         this.call = call;
         this.stream = stream;
         this.timeout = timeout;
         this.pool = pool;
+        this.sentBytes = sentBytes;
     }
 
     /** Sends a response and closes the call. */
@@ -86,7 +90,7 @@ final class PieceWriter {
             return;
         }
         timeout.restart();
-        CallCounters.countSent(call, piece.length());
+        sentBytes.add(piece.length());
         if (unsentPrefix > 0) {
             stream.write(Unpooled.buffer(5).writeByte(0).writeInt(unsentPrefix)); // not compressed
             unsentPrefix = 0;

@@ -79,7 +79,7 @@ final class ServiceMethods {
 
     private ServerMethodDefinition<Bytes, Bytes> define(Schema service, Rpc rpc) {
         return rpc instanceof UnaryRpc<?, ?> unary
-                ? define(service, rpc, UnaryCall.handler(unary, admission, pool, log))
+                ? define(service, rpc, UnaryCall.handler(unary, admission, pool, log, streams.sentBytes()))
                 : define(service, rpc, streamHandlerOf(rpc));
     }
 

@@ -48,6 +48,10 @@ final class StreamMetrics {
                 Metrics.exponentialBuckets(0.001, 2, 14));
     }
 
+    Metrics.Counter sentBytes() {
+        return CallCounters.sentBytes(metrics);
+    }
+
     long now() {
         return clock.monotonicNanos();
     }

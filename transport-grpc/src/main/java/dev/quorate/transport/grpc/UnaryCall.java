@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.EncodedResponse;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.wire.rpc.OutgoingResponse;
 import dev.quorate.wire.rpc.ReaderTimeout;
 import dev.quorate.wire.rpc.UnaryRpc;
@@ -52,9 +53,15 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
      * @param bytesOnLoopMax longest request that is decoded on the event loop
      * @param pool decodes longer requests
      * @param log logs slow calls
+     * @param sentBytes counts responses that are sent in pieces
      */
     private record Method<A>(
-            UnaryRpc<?, A> rpc, CallAdmission admission, int bytesOnLoopMax, Executor pool, CallLog log)
+            UnaryRpc<?, A> rpc,
+            CallAdmission admission,
+            int bytesOnLoopMax,
+            Executor pool,
+            CallLog log,
+            Metrics.Counter sentBytes)
             implements ServerCallHandler<Bytes, Bytes> {
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
@@ -102,9 +109,14 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
 
     /** Returns the handler of the calls of an RPC. */
     static ServerCallHandler<Bytes, Bytes> handler(
-            UnaryRpc<?, ?> rpc, CallAdmission admission, Executor pool, CallLog log) {
+            UnaryRpc<?, ?> rpc, CallAdmission admission, Executor pool, CallLog log, Metrics.Counter sentBytes) {
         return new Method<>(
-                rpc, admission, rpc.name().equals(TXN) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE, pool, log);
+                rpc,
+                admission,
+                rpc.name().equals(TXN) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE,
+                pool,
+                log,
+                sentBytes);
     }
 
     /**
@@ -196,7 +208,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
             timeout = stream.timeout(memory);
             timeout.restart();
             if (length > MemoryShare.SMALL_BYTES || !encoded.isResident()) {
-                pieces = new PieceWriter(call, stream, timeout, method.pool());
+                pieces = new PieceWriter(call, stream, timeout, method.pool(), method.sentBytes());
                 pieces.start(new OutgoingResponse(encoded, memory), length);
                 return;
             }
