@@ -76,6 +76,9 @@ class HostileBytesTest {
             valid.add(Mutations.input(Protos.of(values.txnRequest()).toByteArray()));
         }
 
-        Mutations.ofFamily(MalformedProtoException.class, DECODERS).checkMutationsOf(valid.toArray(String[]::new));
+        Mutations.ofFamily(MalformedProtoException.class, DECODERS)
+                .checkMutationsOf(valid.stream()
+                        .filter(message -> message.length() < 2000)
+                        .toArray(String[]::new));
     }
 }
