@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -32,7 +33,8 @@ final class CallMemory implements ServerInterceptor {
                 inbound.answered();
             }
         };
-        boolean several = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+        MethodType type = call.getMethodDescriptor().getType();
+        boolean several = type != UnaryCall.TYPE && !type.clientSendsOneMessage();
         if (!several && !headers.containsKey(ENCODING)) {
             return next.startCall(watched, headers);
         }
