@@ -216,6 +216,10 @@ final class GoodClient implements AutoCloseable {
         return period;
     }
 
+    Period period() {
+        return period;
+    }
+
     /** Returns whether a request of each kind has begun and ended in the current period. */
     boolean hasTriedAll() {
         return period.finishedProbes.containsAll(probes);

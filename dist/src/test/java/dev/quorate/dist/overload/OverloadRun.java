@@ -76,7 +76,7 @@ final class OverloadRun {
                 } catch (IOException | RuntimeException e) {
                     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // a killed process closes its sockets first
                     System.out.printf(
-                            "observed: %s: before or after the load, %s%n",
+                            "observed: %s: before the load, %s%n",
                             step.name(), server.poll() ? e : "the server has ended: " + server.end());
                 }
             }
@@ -84,32 +84,42 @@ final class OverloadRun {
     }
 
     private List<String> run(List<Step> steps, long millis) throws IOException, InterruptedException {
-        long rounds = Math.max(1, (millis / steps.size() + STEP_MILLIS_MAX - 1) / STEP_MILLIS_MAX);
         try (GoodClient client = new GoodClient(server)) {
-            Conditions.await("the first requests of the well-behaved client", client::hasTriedAll);
-            Server.Memory base = server.isQuorate() ? server.memory() : new Server.Memory(0, 0, Map.of());
-            for (int round = 0; round < rounds; round++) {
-                for (Step step : steps) {
-                    run(step, millis / steps.size() / rounds, client);
-                    if (!server.poll()) {
-                        faults.add(step.name() + ": the server has ended: " + server.end());
-                        System.out.printf("peak RSS %d MiB%n", server.residentBytesPeak() >> 20);
-                        return faults;
-                    }
-                }
-                client.begin("after the loads");
-                client.verify();
-                data.reset(client::awaitWatch);
+            try {
+                runRounds(steps, millis, client);
+            } catch (IOException | RuntimeException e) {
+                faults.add(client.period().name + ": " + e);
+                await(5000, () -> false); // a process that ends closes its sockets first
             }
-            if (server.isQuorate()) {
-                awaitBase(base);
+            if (server.poll()) {
+                client.faults().forEach((fault, count) -> faults.add(fault + " (" + count + " times)"));
+            } else {
+                faults.add(client.period().name + ": the server has ended: " + server.end());
             }
-            client.verify();
-            client.faults().forEach((fault, count) -> faults.add(fault + " (" + count + " times)"));
             System.out.printf("overall: %s; %s%n", client.overall, client.summary());
             System.out.printf("peak RSS %d MiB%n", server.residentBytesPeak() >> 20);
         }
         return faults;
+    }
+
+    private void runRounds(List<Step> steps, long millis, GoodClient client) throws IOException, InterruptedException {
+        long rounds = Math.max(1, (millis / steps.size() + STEP_MILLIS_MAX - 1) / STEP_MILLIS_MAX);
+        Conditions.await("the first requests of the well-behaved client", client::hasTriedAll);
+        Server.Memory base = server.isQuorate() ? server.memory() : new Server.Memory(0, 0, Map.of());
+        for (int round = 0; round < rounds; round++) {
+            for (Step step : steps) {
+                run(step, millis / steps.size() / rounds, client);
+                if (!server.poll()) {
+                    return;
+                }
+            }
+            client.verify();
+            data.reset(client::awaitWatch);
+        }
+        if (server.isQuorate()) {
+            awaitBase(base);
+        }
+        client.verify();
     }
 
     private void run(Step step, long millis, GoodClient client) {
