@@ -12,6 +12,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -37,7 +40,9 @@ final class Generator implements AutoCloseable {
     private final Queue<Client> pending = new ArrayDeque<>();
     private final Set<Pace> exhausted = new HashSet<>();
 
+    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private boolean started;
+    private boolean closed;
     private volatile boolean timeIsUp;
 
     private record Client(Group group, int repetitions) {}
@@ -68,7 +73,7 @@ final class Generator implements AutoCloseable {
     }
 
     private void tick() {
-        for (int i = 0; i < CONNECTS_PER_TICK && !pending.isEmpty(); i++) {
+        for (int i = 0; i < CONNECTS_PER_TICK && !closed && !pending.isEmpty(); i++) {
             Client client = pending.remove();
             if (!timeIsUp || !client.group().isProven()) {
                 connect(client);
@@ -99,6 +104,7 @@ final class Generator implements AutoCloseable {
         bootstrap.handler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
+                channels.add(channel);
                 Runnable whenDone = () -> repeat(client, channel);
                 channel.pipeline().addLast(new Pace(channel, reading));
                 if (grpc) {
@@ -124,7 +130,7 @@ final class Generator implements AutoCloseable {
     }
 
     private void repeat(Client client, Channel channel) {
-        if (client.repetitions() > 1 && !loop.isShuttingDown()) {
+        if (client.repetitions() > 1 && !closed) {
             channel.close();
             Client next = new Client(client.group(), client.repetitions() - 1);
             loop.schedule(() -> pending.add(next), client.group().pauseMillis, TimeUnit.MILLISECONDS);
@@ -134,6 +140,13 @@ final class Generator implements AutoCloseable {
     /** Closes all connections. */
     @Override
     public void close() {
+        // The shutdown of an event loop can miss its channels.
+        loop.submit(() -> {
+                    closed = true;
+                    var unused = channels.close();
+                })
+                .syncUninterruptibly();
+        channels.newCloseFuture().awaitUninterruptibly();
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
