@@ -125,7 +125,7 @@ final class ClientConnections {
     private synchronized void remove(Entry entry) {
         silent.remove(entry);
         if (all.remove(entry)) {
-            share.release(CONNECTION_BYTES);
+            share.release(entry.bytes);
         }
     }
 
@@ -135,6 +135,12 @@ final class ClientConnections {
         silent.remove(entry);
         if (isGrpc) {
             grpc.add(connection);
+        } else if (all.contains(entry)) {
+            share.take(CONNECTION_BYTES);
+            entry.bytes += CONNECTION_BYTES;
+            while (share.usedBytes() > share.limitBytes() && all.contains(entry) && displaceIdle()) {
+                // at worst, the new connection itself is the idle one
+            }
         }
         return entry;
     }
@@ -174,6 +180,7 @@ final class ClientConnections {
         private final Channel channel;
         private final AtomicInteger openCalls = new AtomicInteger();
         private volatile long usedNanos;
+        private int bytes = CONNECTION_BYTES; // guarded by the set of connections
 
         private Entry(Channel channel) {
             this.channel = channel;

@@ -40,17 +40,32 @@ class ClientConnectionsTest {
     void keepsConnectionsThatHaveSentARequest() {
         pending.add(first);
         pending.add(second);
-        pending.identified(first, false);
+        pending.identified(first, true);
         pending.add(third);
         assertThat(first.isOpen()).isTrue();
         assertThat(second.isOpen()).isTrue();
     }
 
     @Test
+    void countsARelayedConnectionTwice() {
+        List<EmbeddedChannel> connections = List.of(first, second);
+        for (EmbeddedChannel connection : connections) {
+            pending.add(connection);
+            pending.identified(connection, false);
+        }
+        connections.forEach(EmbeddedChannel::runPendingTasks);
+        assertThat(connections).map(EmbeddedChannel::isOpen).containsOnlyOnce(false);
+        assertThat(share.usedBytes()).isEqualTo(2L * ClientConnections.CONNECTION_BYTES);
+
+        connections.forEach(EmbeddedChannel::close);
+        assertThat(share.usedBytes()).isZero();
+    }
+
+    @Test
     void closesAnIdleConnectionOrElseTheNewOneWhenTheShareIsUsedUp() {
         for (EmbeddedChannel connection : List.of(first, second, third)) {
             pending.add(connection);
-            pending.identified(connection, false).countCalls(1);
+            pending.identified(connection, true).countCalls(1);
         }
         EmbeddedChannel refused = new EmbeddedChannel();
         pending.add(refused);
