@@ -86,6 +86,21 @@ class RequestMemoryTest {
     }
 
     @Test
+    void displacesShortUnfinishedRequestsOnlyIfThereAreMany() {
+        Request renewal = new Request(true);
+        assertThat(renewal.grow(150)).isTrue();
+        for (int i = 0; i < 100; i++) {
+            assertThat(new Request(true).grow(100_000)).isTrue();
+        }
+        assertThat(renewal.displaced).isFalse();
+
+        for (int i = 0; i < 3000; i++) {
+            assertThat(new Request(true).grow(2000)).isTrue();
+        }
+        assertThat(renewal.displaced).isTrue();
+    }
+
+    @Test
     void staysWithinTheShareAndReturnsEverythingAfterRandomUse() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
