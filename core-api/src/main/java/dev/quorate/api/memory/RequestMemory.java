@@ -295,6 +295,7 @@ public final class RequestMemory {
         }
 
         private void displace() {
+            memory.share.countRefusal();
             end();
             displaced();
         }

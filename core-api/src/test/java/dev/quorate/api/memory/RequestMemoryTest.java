@@ -64,6 +64,7 @@ class RequestMemoryTest {
         }
 
         assertThat(stalled.displaced).isTrue();
+        assertThat(share.refusals()).isPositive();
         assertThat(sending.displaced).isFalse();
         assertThat(newer.admitted).isTrue();
         assertThat(older.admitted).isFalse();

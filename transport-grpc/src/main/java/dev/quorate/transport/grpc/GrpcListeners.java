@@ -34,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -106,13 +108,31 @@ final class GrpcListeners implements ApiTransport.Running {
     private GrpcListeners(FaultHandler faults, MemoryBudget memory) {
         connections = ClientConnections.ofProcess(memory.share(MemoryBudget.Use.CONNECTIONS));
         requests = memory.requests();
-        acceptor.scheduleWithFixedDelay(faults.guard(requests::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         guard = new CallGuard(faults);
         guardedPool = task -> pool.execute(faults.guard(task));
         guardedHandshakes = task -> handshakes.execute(faults.guard(task));
         pool.allowCoreThreadTimeOut(true);
         handshakes.allowCoreThreadTimeOut(true);
         loops = transport.group(Math.max(1, Runtime.getRuntime().availableProcessors()), "quorate-io");
+        scheduleTick(faults.guard(requests::tick));
+    }
+
+    private void scheduleTick(Runnable tick) {
+        acceptor.schedule(() -> tickAfter(loops.iterator(), tick), TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Ticks measure how long a client has sent nothing. So each waits until all loops have had a turn to read. */
+    private void tickAfter(Iterator<EventExecutor> remaining, Runnable tick) {
+        try {
+            if (remaining.hasNext()) {
+                remaining.next().execute(() -> tickAfter(remaining, tick));
+            } else {
+                tick.run();
+                scheduleTick(tick);
+            }
+        } catch (RejectedExecutionException e) {
+            // the ports are closed
+        }
     }
 
     static GrpcListeners prepare(

@@ -142,6 +142,29 @@ class InboundMemoryTest {
     }
 
     @Test
+    void doesNotBlameClientsForTheTimeInWhichTheirEventLoopIsBusy() throws Exception {
+        CompletableFuture<Long> displacedBytes = new CompletableFuture<>();
+        member.when("Kv.put", arguments -> {
+            long before = requests.usedBytes();
+            new CompletableFuture<>().completeOnTimeout(before, 3, TimeUnit.SECONDS).join();
+            displacedBytes.complete(before - requests.usedBytes());
+            return disk.copy();
+        });
+        Socket socket = connect();
+        for (int stream = 1; stream <= 7; stream += 2) {
+            send(socket, Http2FrameTypes.HEADERS, END_HEADERS, stream, headers(PUT));
+            send(socket, Http2FrameTypes.DATA, 0, stream, ByteBuffer.allocate(99).putInt(1, LARGE).array());
+        }
+        await(() -> requests.usedBytes() > 3 * LARGE);
+
+        send(socket, Http2FrameTypes.HEADERS, END_HEADERS, 9, headers(PUT));
+        send(socket, Http2FrameTypes.DATA, 0, 9, new byte[] {0, 0, 0, 0, 3, 10, 1, 'k'});
+
+        assertThat(displacedBytes.get()).isZero();
+        awaitRefusal(socket); // now the time is the client's own
+    }
+
+    @Test
     void displacesCallsThatSendNoRequest() throws Exception {
         answer();
         Socket stuck = connect();
