@@ -161,6 +161,19 @@ class LauncherTest {
         assertThat(result.out() + result.err()).contains("-XX:" + collector, "-XX:" + size);
     }
 
+    @ParameterizedTest
+    @CsvSource({"600, '', 100", "2000, '', 512", "20000, '', 3600", "20000, -Xmx256m, 512", "20000, -Xmx4g, 1843", "20000, -Xmx16g, 1808"})
+    void letsDirectMemoryGrowWithTheHeap(int machineMebibytes, String options, int directMebibytes)
+            throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$@\"");
+        Path script = work.resolve("home/lib/prepare-jvm");
+        Files.writeString(script, Files.readString(script).replace("/proc/", work + "/"));
+        Files.writeString(work.resolve("meminfo"), "MemTotal: " + machineMebibytes * 1024 + " kB\n");
+
+        assertThat(startAfter("export QUORATE_JAVA_OPTS=" + options).out())
+                .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
+    }
+
     @Test
     void startsWithoutProcAndWithoutPrograms() throws IOException, InterruptedException {
         installRealJava();

@@ -332,6 +332,18 @@ class SettingsTest {
         assertThat(settings.toConfig().peers().sockets().localAddress()).isEqualTo(address);
     }
 
+    @Test
+    void takesTheMemoryBudgetFromItsFlagOrVariable() {
+        Map<String, String> variable = Map.of("QUORATE_MEMORY_BUDGET_BYTES", "50000000");
+        assertThat(memoryBytes(Map.of(), Map.of())).isZero();
+        assertThat(memoryBytes(Map.of(), variable)).isEqualTo(50_000_000);
+        assertThat(memoryBytes(Map.of("memory-budget-bytes", "5000000000"), Map.of())).isEqualTo(5_000_000_000L);
+    }
+
+    private long memoryBytes(Map<String, String> flags, Map<String, String> variables) {
+        return of(flags, variables).toConfig().service().memoryBytes();
+    }
+
     @ParameterizedTest
     @CsvSource({"backup-interval,0s", "backup-retention,0"})
     void refusesBackupsThatCannotBeKept(String name, String value) {
