@@ -162,7 +162,14 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"600, '', 100", "2000, '', 512", "20000, '', 3600", "20000, -Xmx256m, 512", "20000, -Xmx4g, 1843", "20000, -Xmx16g, 1808"})
+    @CsvSource({
+        "600, '', 100",
+        "2000, '', 512",
+        "20000, '', 3600",
+        "20000, -Xmx256m, 512",
+        "20000, -Xmx4g, 1843",
+        "20000, -Xmx16g, 1808"
+    })
     void letsDirectMemoryGrowWithTheHeap(int machineMebibytes, String options, int directMebibytes)
             throws IOException, InterruptedException {
         java("new", "JAVA_VERSION=\"17\"\n", "echo \"$@\"");

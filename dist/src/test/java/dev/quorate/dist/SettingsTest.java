@@ -337,7 +337,8 @@ class SettingsTest {
         Map<String, String> variable = Map.of("QUORATE_MEMORY_BUDGET_BYTES", "50000000");
         assertThat(memoryBytes(Map.of(), Map.of())).isZero();
         assertThat(memoryBytes(Map.of(), variable)).isEqualTo(50_000_000);
-        assertThat(memoryBytes(Map.of("memory-budget-bytes", "5000000000"), Map.of())).isEqualTo(5_000_000_000L);
+        assertThat(memoryBytes(Map.of("memory-budget-bytes", "5000000000"), Map.of()))
+                .isEqualTo(5_000_000_000L);
     }
 
     private long memoryBytes(Map<String, String> flags, Map<String, String> variables) {

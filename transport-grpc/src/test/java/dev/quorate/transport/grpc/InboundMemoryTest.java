@@ -146,14 +146,21 @@ class InboundMemoryTest {
         CompletableFuture<Long> displacedBytes = new CompletableFuture<>();
         member.when("Kv.put", arguments -> {
             long before = requests.usedBytes();
-            new CompletableFuture<>().completeOnTimeout(before, 3, TimeUnit.SECONDS).join();
+            new CompletableFuture<>()
+                    .completeOnTimeout(before, 3, TimeUnit.SECONDS)
+                    .join();
             displacedBytes.complete(before - requests.usedBytes());
             return disk.copy();
         });
         Socket socket = connect();
         for (int stream = 1; stream <= 7; stream += 2) {
             send(socket, Http2FrameTypes.HEADERS, END_HEADERS, stream, headers(PUT));
-            send(socket, Http2FrameTypes.DATA, 0, stream, ByteBuffer.allocate(99).putInt(1, LARGE).array());
+            send(
+                    socket,
+                    Http2FrameTypes.DATA,
+                    0,
+                    stream,
+                    ByteBuffer.allocate(99).putInt(1, LARGE).array());
         }
         await(() -> requests.usedBytes() > 3 * LARGE);
 
