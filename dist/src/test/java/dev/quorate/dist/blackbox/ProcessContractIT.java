@@ -161,7 +161,7 @@ class ProcessContractIT {
     void acceptsEveryFlagWithItsDefault() throws IOException, InterruptedException {
         List<String> flags = new ArrayList<>();
         for (String[] row : flagTable()) {
-            boolean quorateOnly = List.of("storage", "peer-transport", "audit-log", "enable-v2")
+            boolean quorateOnly = List.of("storage", "peer-transport", "audit-log", "enable-v2", "memory-budget-bytes")
                             .contains(row[0])
                     || row[0].startsWith("backup-");
             boolean setByHarness =
