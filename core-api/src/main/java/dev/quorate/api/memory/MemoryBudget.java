@@ -21,7 +21,7 @@ public final class MemoryBudget {
     /** Purpose of a share. */
     public enum Use {
         /** State of connections, streams and watchers. */
-        CONNECTIONS(24, false),
+        CONNECTIONS(20, false),
         /** Requests, from their first byte until they are answered. */
         REQUESTS(8, true),
         /** Responses, from the read of their data until they are written to a socket. */
@@ -29,11 +29,11 @@ public final class MemoryBudget {
         /** Events that wait for the dispatcher or for a watcher. */
         WATCHES(6, true),
         /** Proposals, and entries that wait for the log, for a follower or to be applied. */
-        ENTRIES(14, false),
+        ENTRIES(11, false),
         /** Caches and write buffers on the heap, and lines that wait for the audit log. */
-        CACHES(10, false),
+        CACHES(6, false),
         /** The key index, leases, and the rows of the engine {@code memory}. */
-        KEYS(24, false);
+        KEYS(20, false);
 
         private final int percent;
         private final boolean direct; // whether the bytes may be in direct buffers

@@ -280,7 +280,7 @@ public final class EmbeddedMember implements AutoCloseable {
          * Limits the size of the storage. When it is reached, writes fail until space is freed and the alarm is
          * cleared.
          *
-         * @param bytes the limit: 0 for 2 GiB, or for 18 % of the {@linkplain #memoryBytes memory budget} in memory;
+         * @param bytes the limit: 0 for 2 GiB, or for 15 % of the {@linkplain #memoryBytes memory budget} in memory;
          *     negative for no limit
          * @return this builder
          */
