@@ -154,7 +154,9 @@ class MemoryBudgetModelTest {
     void aMemberInMemoryReachesItsQuotaAndRecovers() {
         try (EmbeddedMember member =
                 EmbeddedMember.inMemory().memoryBytes(MemoryBudget.BYTES_MIN).start()) {
-            assertThat(fill(3000, i -> member.kv().put(put(0, 1, 10_000)))).isGreaterThan(500);
+            long quotaBytes = MemoryBudget.BYTES_MIN * 15 / 100;
+            assertThat(10_000L * fill(3000, i -> member.kv().put(put(0, 1, 10_000))))
+                    .isBetween(quotaBytes * 9 / 10, quotaBytes);
             clear(member);
             member.kv().put(put(0, 1, 10_000)).join();
         }
