@@ -101,6 +101,13 @@ final class Data {
         return historyRevision;
     }
 
+    /** Returns the revision of the next change. */
+    long nextRevision() {
+        try (Calls calls = new Calls(server.port())) {
+            return calls.get(Load.get("k")).getHeader().getRevision() + 1;
+        }
+    }
+
     /** Returns whether the quota has room for all values that the loads write. */
     boolean hasRoomForWrites() {
         return quotaBytes >= Server.DISK_QUOTA_BYTES;

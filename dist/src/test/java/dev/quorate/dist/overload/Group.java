@@ -41,7 +41,9 @@ final class Group {
         /** A request has ended with the expected result, and with the expected size. */
         RESULT,
         /** The same, and each client has a result. */
-        ALL_RESULTS
+        ALL_RESULTS,
+        /** The same, for each repetition. */
+        REPEATED
     }
 
     final String name;
@@ -151,6 +153,7 @@ final class Group {
                     case DATA -> withData > 0;
                     case RESULT -> asExpected > 0;
                     case ALL_RESULTS -> asExpected > 0 && ended >= connections * streams;
+                    case REPEATED -> asExpected > 0 && ended >= connections * streams * repetitions;
                 };
     }
 

@@ -48,7 +48,7 @@ enum Load {
     List<Group> groups(Data data) {
         return switch (this) {
             case SLOW_READERS -> slowReaders();
-            case WATCHES -> watches(data.historyRevision());
+            case WATCHES -> watches(data.historyRevision(), data.nextRevision());
             case RANGES -> ranges(data.largeBytes());
             case UNFINISHED -> unfinished();
             case COMPRESSED -> compressed();
@@ -70,19 +70,19 @@ enum Load {
                 new Group("slow listing of 4 MB", 50, v2Get(Data.V2_DIRECTORY)).reading(Reading.SLOW));
     }
 
-    private static List<Group> watches(long revision) {
+    private static List<Group> watches(long revision, long next) {
         String past = "{'create_request':{%s,'start_revision':%d}}".formatted(jsonRange(Data.HISTORY), revision);
-        String live = "{'create_request':{%s}}".formatted(jsonRange(Data.LIVE));
+        String live = "{'create_request':{%s,'start_revision':%d}}".formatted(jsonRange(Data.LIVE), next);
         String v2 = Data.V2_DIRECTORY + "?wait=true&recursive=true&stream=true&waitIndex=" + revision;
         return List.of(
                 new Group("unread watch of the past", 20, watch(Data.HISTORY, revision))
                         .streams(45)
                         .reading(Reading.STOPPED),
-                new Group("unread watch", 10, watch(Data.LIVE, 0)).streams(45).reading(Reading.STOPPED),
+                new Group("unread watch", 10, watch(Data.LIVE, next)).streams(45).reading(Reading.STOPPED),
                 new Group("unread watch of the past", 50, gateway("watch", past)).reading(Reading.STOPPED),
                 new Group("unread watch", 50, gateway("watch", live)).reading(Reading.STOPPED),
                 new Group("unread watch of the past", 50, v2Get(v2)).reading(Reading.STOPPED),
-                new Group("put of a watched key", 1, grpc("KV/Put", put(Data.LIVE + 0, 32_000, 0))).repeat(64, 50));
+                new Group("put of a watched key", 4, grpc("KV/Put", put(Data.LIVE + 0, 32_000, 0))).proof(Proof.REPEATED).repeat(16, 0));
     }
 
     private static List<Group> ranges(long bytes) {
