@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
@@ -35,6 +36,9 @@ final class ClientConnections {
 
     /** Fraction of the file descriptors that silent connections may use. */
     private static final int DESCRIPTOR_SHARE = 4;
+
+    /** A new connection counts as used for this long, since its first request may wait for a busy event loop. */
+    private static final long FIRST_CALL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int CLOSE_MILLIS_MAX = 1000;
     private static final String OPEN_FILES = "Max open files";
@@ -184,7 +188,7 @@ final class ClientConnections {
 
         private Entry(Channel channel) {
             this.channel = channel;
-            usedNanos = channel.eventLoop().ticker().nanoTime();
+            usedNanos = channel.eventLoop().ticker().nanoTime() + FIRST_CALL_NANOS;
         }
 
         Channel channel() {

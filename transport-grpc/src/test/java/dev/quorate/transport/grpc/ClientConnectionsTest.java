@@ -62,6 +62,23 @@ class ClientConnectionsTest {
     }
 
     @Test
+    void closesAServedConnectionBeforeAnOlderOneThatWaitsForItsFirstCall() {
+        EmbeddedChannel fourth = new EmbeddedChannel();
+        pending.add(first);
+        pending.identified(first, true);
+        for (EmbeddedChannel connection : List.of(second, third)) {
+            pending.add(connection);
+            pending.identified(connection, true).countCalls(1);
+        }
+        ClientConnections.callsOf(second).accept(-1);
+        pending.add(fourth);
+
+        List<EmbeddedChannel> connections = List.of(first, second, third, fourth);
+        connections.forEach(EmbeddedChannel::runPendingTasks);
+        assertThat(connections).map(EmbeddedChannel::isOpen).containsExactly(true, false, true, true);
+    }
+
+    @Test
     void closesAnIdleConnectionOrElseTheNewOneWhenTheShareIsUsedUp() {
         for (EmbeddedChannel connection : List.of(first, second, third)) {
             pending.add(connection);
