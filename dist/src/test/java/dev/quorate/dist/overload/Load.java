@@ -186,10 +186,13 @@ enum Load {
                         .repeat(3, 2000));
     }
 
+    /** The gets are serializable, so that a stall does not keep these connections busy. */
     private static List<Group> connections() {
+        RangeRequest get = get("k").toBuilder().setSerializable(true).build();
+        String json = "{'key':'aw==','serializable':true}";
         return List.of(
-                new Group("idle after a get", 2500, grpc("KV/Range", get("k"))).proof(Proof.ALL_RESULTS),
-                new Group("idle after a get", 1250, gateway("kv/range", "{'key':'aw=='}")).proof(Proof.ALL_RESULTS),
+                new Group("idle after a get", 2500, grpc("KV/Range", get)).proof(Proof.ALL_RESULTS),
+                new Group("idle after a get", 1250, gateway("kv/range", json)).proof(Proof.ALL_RESULTS),
                 new Group("idle after a get", 1250, v2Get(Data.V2_KEY)).proof(Proof.ALL_RESULTS));
     }
 
