@@ -78,11 +78,15 @@ enum Load {
                 new Group("unread watch of the past", 20, watch(Data.HISTORY, revision))
                         .streams(45)
                         .reading(Reading.STOPPED),
-                new Group("unread watch", 10, watch(Data.LIVE, next)).streams(45).reading(Reading.STOPPED),
+                new Group("unread watch", 10, watch(Data.LIVE, next))
+                        .streams(45)
+                        .reading(Reading.STOPPED),
                 new Group("unread watch of the past", 50, gateway("watch", past)).reading(Reading.STOPPED),
                 new Group("unread watch", 50, gateway("watch", live)).reading(Reading.STOPPED),
                 new Group("unread watch of the past", 50, v2Get(v2)).reading(Reading.STOPPED),
-                new Group("put of a watched key", 4, grpc("KV/Put", put(Data.LIVE + 0, 32_000, 0))).proof(Proof.REPEATED).repeat(16, 0));
+                new Group("put of a watched key", 4, grpc("KV/Put", put(Data.LIVE + 0, 32_000, 0)))
+                        .proof(Proof.REPEATED)
+                        .repeat(16, 0));
     }
 
     private static List<Group> ranges(long bytes) {

@@ -36,6 +36,12 @@ final class InboundCall extends RequestMemory.Claim {
     /** Longer headers let a call be displaced for as long as it keeps them. */
     private static final int USUAL_HEADER_BYTES = 16 << 10;
 
+    /**
+     * Room for messages that a call with several requests has in the share for connections. So lease renewals and watch
+     * requests pass while other calls fill the share for requests.
+     */
+    private static final int OWN_BYTES = 2 << 10;
+
     private static final int PREFIX_BYTES = 5;
     private static final int LARGE_WINDOW_BYTES = 1 << 20;
 
@@ -94,10 +100,10 @@ final class InboundCall extends RequestMemory.Claim {
     /** Moves a call with several requests to the share for connections, and returns whether there is room. */
     boolean becomeStream() {
         int bytes = CALL_BYTES + (headerBytes > USUAL_HEADER_BYTES ? 0 : headerBytes);
-        if (!calls.connection().takeForStream(bytes, calls.hasManyStreams())) {
+        if (!calls.connection().takeForStream(bytes + OWN_BYTES, calls.hasManyStreams())) {
             return false;
         }
-        streamBytes = bytes;
+        streamBytes = bytes + OWN_BYTES;
         unread = new ArrayDeque<>(1);
         shrink(bytes);
         return true;
@@ -139,9 +145,15 @@ final class InboundCall extends RequestMemory.Claim {
         if (bytes <= 0) {
             return true;
         }
+        long claimed = claimedBytes();
         heldBytes += bytes;
         reservedBytes += bytes;
-        return grow(bytes);
+        return claimedBytes() == claimed || grow(claimedBytes() - claimed);
+    }
+
+    /** Returns the bytes of messages that count in the share for requests. */
+    private long claimedBytes() {
+        return unread == null ? heldBytes : Math.max(0, heldBytes - OWN_BYTES);
     }
 
     /** Reserves what the client can send at once, and queues for the rest. Returns whether there is room to wait. */
@@ -229,8 +241,9 @@ final class InboundCall extends RequestMemory.Claim {
             unneeded += reservedBytes;
             reservedBytes = 0;
         }
+        long claimed = claimedBytes();
         heldBytes -= unneeded;
-        shrink(unneeded);
+        shrink(claimed - claimedBytes());
         if (displaceable) {
             displaceable = false; // it has made progress, so it becomes the newest
             unfinished(false);
@@ -256,8 +269,8 @@ final class InboundCall extends RequestMemory.Claim {
 
     /** Lets the call be displaced for as long as it holds memory that only its client can free. */
     void settle() {
-        boolean now = prefixBytes > 0
-                || messages != (unread == null ? 1 : 0)
+        boolean pending = prefixBytes > 0 || messages != (unread == null ? 1 : 0);
+        boolean now = (pending && (unread == null || claimedBytes() > 0))
                 || headerBytes > USUAL_HEADER_BYTES
                 || (answered && !halfClosed);
         if (open && now != displaceable) {

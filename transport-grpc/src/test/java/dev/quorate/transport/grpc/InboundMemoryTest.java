@@ -65,6 +65,7 @@ class InboundMemoryTest {
     }
 
     @AfterEach
+    @Timeout(60)
     void returnsAllMemory() throws IOException {
         try (member) {
             for (Socket socket : sockets) {
@@ -206,11 +207,32 @@ class InboundMemoryTest {
         for (int frame = 0; frame < 3; frame++) {
             send(socket, Http2FrameTypes.DATA, 0, 1, new byte[15_000]); // 3,000 empty messages
         }
-        await(() -> requests.usedBytes() == 45_000);
+        await(() -> requests.usedBytes() == 45_000 - 2048); // the rest counts with the stream
 
         send(socket, Http2FrameTypes.RST_STREAM, 0, 1, new byte[] {0, 0, 0, 8});
 
         await(() -> requests.usedBytes() == 0);
+    }
+
+    @Test
+    void deliversShortMessagesOfAStreamWhileTheShareForRequestsIsFull() throws Exception {
+        AtomicInteger renewals = new AtomicInteger();
+        member.when("Leases.keepAlive", arguments -> {
+            renewals.incrementAndGet();
+            return disk.copy();
+        });
+        Socket socket = connect();
+        send(socket, Http2FrameTypes.HEADERS, END_HEADERS, 1, headers(KEEP_ALIVE));
+        await(() -> connections.usedBytes() > ClientConnections.CONNECTION_BYTES && requests.usedBytes() == 0);
+
+        requests.take(requests.limitBytes());
+        try {
+            send(socket, Http2FrameTypes.DATA, 0, 1, new byte[5]);
+            await(() -> renewals.get() == 1 || requests.refusals() > 0);
+            assertThat(renewals).hasValue(1);
+        } finally {
+            requests.release(requests.limitBytes());
+        }
     }
 
     @Test
