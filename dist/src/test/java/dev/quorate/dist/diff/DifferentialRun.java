@@ -18,6 +18,9 @@ final class DifferentialRun {
     /** The cheapest password hash, so that tests do not wait for it. */
     private static final String BCRYPT = "--bcrypt-cost=4";
 
+    /** etcd's default, which the status shows. That of the engine {@code memory} follows from the heap. */
+    private static final String QUOTA = "--quota-backend-bytes=" + (2L << 30);
+
     /**
      * Programs and storage engines of a run.
      *
@@ -64,7 +67,7 @@ final class DifferentialRun {
                         storage,
                         setting.quorate(),
                         setting.work().resolve(storage),
-                        List.of("--storage=" + storage, "--compaction-batch-limit=" + COMPACTION_ROWS, BCRYPT),
+                        List.of("--storage=" + storage, "--compaction-batch-limit=" + COMPACTION_ROWS, BCRYPT, QUOTA),
                         !storage.equals("memory")));
             }
         } catch (IOException | InterruptedException e) {
