@@ -22,14 +22,20 @@ import java.util.function.IntConsumer;
 
 /**
  * Connections of clients, which count in the share for connections. If it is used up, a new connection displaces the
- * one that has been idle longest, and is closed if there is none. The number of those that have not sent a request yet
- * is limited too, so that clients which connect and remain silent cannot lock out others. Thread-safe.
+ * one that has been idle longest, and waits in {@link AcceptGate} if there is none. The number of those that have not
+ * sent a request yet is limited too, so that clients which connect and remain silent cannot lock out others.
+ * Thread-safe.
  */
 final class ClientConnections {
-    /** Heap of an idle gRPC connection. Relayed connections have as much again in the HTTP endpoint. */
+    /**
+     * Heap of an idle gRPC connection. Relayed connections have as much again in the HTTP endpoint, so a connection
+     * counts twice until it is known to be gRPC.
+     */
     static final int CONNECTION_BYTES = 8 << 10;
 
     private static final AttributeKey<Entry> ENTRY = AttributeKey.valueOf(ClientConnections.class, "entry");
+
+    private static final AttributeKey<Boolean> RESERVED = AttributeKey.valueOf(ClientConnections.class, "reserved");
 
     /** Upper limit for silent connections. */
     private static final int CONNECTIONS_MAX = 4096;
@@ -38,7 +44,7 @@ final class ClientConnections {
     private static final int DESCRIPTOR_SHARE = 4;
 
     /** A new connection counts as used for this long, since its first request may wait for a busy event loop. */
-    private static final long FIRST_CALL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long FIRST_CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int CLOSE_MILLIS_MAX = 1000;
     private static final String OPEN_FILES = "Max open files";
@@ -77,6 +83,14 @@ final class ClientConnections {
                 : Long.MAX_VALUE;
     }
 
+    /** Takes the memory of a connection unless it has it already, and returns whether there is room. */
+    boolean reserve(Channel connection) {
+        if (!connection.hasAttr(RESERVED) && take(2 * CONNECTION_BYTES, share.limitBytes())) {
+            connection.attr(RESERVED).set(true);
+        }
+        return connection.hasAttr(RESERVED);
+    }
+
     /** Adds a connection unless it is known. Closes it or another one if there are too many. */
     void add(Channel connection) {
         if (connection.hasAttr(ENTRY)) {
@@ -95,7 +109,7 @@ final class ClientConnections {
         if (silent.size() >= silentMax) {
             displace(silent.iterator().next());
         }
-        if (!take(CONNECTION_BYTES, share.limitBytes())) {
+        if (!reserve(entry.channel)) {
             return false;
         }
         all.add(entry);
@@ -103,9 +117,13 @@ final class ClientConnections {
         return true;
     }
 
-    /** Takes bytes, and closes an idle connection if that makes room for them. */
+    /** Takes bytes, and closes idle connections if that makes room for them. */
     private boolean take(int bytes, long ceilingBytes) {
-        return share.tryTake(bytes, ceilingBytes) || (displaceIdle() && share.tryTake(bytes, share.limitBytes()));
+        boolean taken = share.tryTake(bytes, ceilingBytes);
+        while (!taken && displaceIdle()) {
+            taken = share.tryTake(bytes);
+        }
+        return taken;
     }
 
     private synchronized boolean displaceIdle() {
@@ -115,10 +133,11 @@ final class ClientConnections {
                 longest = entry;
             }
         }
-        if (longest != null) {
-            displace(longest);
+        if (longest == null || longest.channel.eventLoop().ticker().nanoTime() - longest.usedNanos < 0) {
+            return false;
         }
-        return longest != null;
+        displace(longest);
+        return true;
     }
 
     private void displace(Entry entry) {
@@ -139,11 +158,9 @@ final class ClientConnections {
         silent.remove(entry);
         if (isGrpc) {
             grpc.add(connection);
-        } else if (all.contains(entry)) {
-            share.take(CONNECTION_BYTES);
-            entry.bytes += CONNECTION_BYTES;
-            while (share.usedBytes() > share.limitBytes() && all.contains(entry) && displaceIdle()) {
-                // at worst, the new connection itself is the idle one
+            if (all.contains(entry)) {
+                share.release(CONNECTION_BYTES);
+                entry.bytes -= CONNECTION_BYTES;
             }
         }
         return entry;
@@ -184,7 +201,7 @@ final class ClientConnections {
         private final Channel channel;
         private final AtomicInteger openCalls = new AtomicInteger();
         private volatile long usedNanos;
-        private int bytes = CONNECTION_BYTES; // guarded by the set of connections
+        private int bytes = 2 * CONNECTION_BYTES; // guarded by the set of connections
 
         private Entry(Channel channel) {
             this.channel = channel;

@@ -21,8 +21,10 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -298,9 +300,15 @@ final class GrpcListeners implements ApiTransport.Running {
     }
 
     private NettyServerBuilder builder(MemberUrl url, ListenerSettings settings) throws IOException {
+        ChannelFactory<ServerChannel> sockets = new ReflectiveChannelFactory<>(
+                url.isUnix() ? EpollServerDomainSocketChannel.class : transport.channelType());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(addressOf(url))
                 .directExecutor()
-                .channelType(url.isUnix() ? EpollServerDomainSocketChannel.class : transport.channelType())
+                .channelFactory(() -> {
+                    ServerChannel socket = sockets.newChannel();
+                    socket.pipeline().addLast(new AcceptGate(connections::reserve));
+                    return socket;
+                })
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(loops)
                 .withOption(ChannelOption.SO_BACKLOG, 4096)

@@ -8,10 +8,11 @@ import dev.quorate.api.memory.MemoryShare;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionsTest {
-    private final MemoryShare share = new MemoryShare(3L * ClientConnections.CONNECTION_BYTES);
+    private final MemoryShare share = new MemoryShare(4L * ClientConnections.CONNECTION_BYTES);
     private final ClientConnections pending = new ClientConnections(2, share);
 
     @Test
@@ -41,23 +42,31 @@ class ClientConnectionsTest {
         pending.add(first);
         pending.add(second);
         pending.identified(first, true);
+        pending.identified(second, true);
         pending.add(third);
-        assertThat(first.isOpen()).isTrue();
-        assertThat(second.isOpen()).isTrue();
+        List<EmbeddedChannel> connections = List.of(first, second, third);
+        connections.forEach(EmbeddedChannel::runPendingTasks);
+        assertThat(connections).allMatch(EmbeddedChannel::isOpen);
     }
 
     @Test
-    void countsARelayedConnectionTwice() {
+    void countsARelayedConnectionTwiceAndKeepsItWhileItIsNew() {
         List<EmbeddedChannel> connections = List.of(first, second);
         for (EmbeddedChannel connection : connections) {
+            connection.freezeTime();
             pending.add(connection);
             pending.identified(connection, false);
         }
+        assertThat(share.usedBytes()).isEqualTo(4L * ClientConnections.CONNECTION_BYTES);
+        assertThat(pending.reserve(third)).isFalse();
+
+        connections.forEach(connection -> connection.advanceTimeBy(5, TimeUnit.SECONDS));
+        assertThat(pending.reserve(third)).isTrue();
+        pending.add(third);
         connections.forEach(EmbeddedChannel::runPendingTasks);
         assertThat(connections).map(EmbeddedChannel::isOpen).containsOnlyOnce(false);
-        assertThat(share.usedBytes()).isEqualTo(2L * ClientConnections.CONNECTION_BYTES);
 
-        connections.forEach(EmbeddedChannel::close);
+        List.of(first, second, third).forEach(EmbeddedChannel::close);
         assertThat(share.usedBytes()).isZero();
     }
 

@@ -21,6 +21,7 @@ final class ExchangeMemory {
 
     private final HttpServerRequest request;
     private final Connection connection;
+    private final Context loop;
     private final RequestRoom room;
     private long headBytes;
     private long streamBytes;
@@ -29,6 +30,7 @@ final class ExchangeMemory {
     ExchangeMemory(HttpServerRequest request, Connection connection, Context loop) {
         this.request = request;
         this.connection = connection;
+        this.loop = loop;
         this.room = connection.room(loop, () -> request.response().reset());
         connection.calls().accept(1);
     }
@@ -78,7 +80,8 @@ final class ExchangeMemory {
             closed = true;
             room.close();
             connections().release(streamBytes);
-            connection.calls().accept(-1);
+            // Vert.x flushes a response only after the current read. Until then, the connection must not count as idle.
+            loop.runOnContext(flushed -> connection.calls().accept(-1));
         }
     }
 }

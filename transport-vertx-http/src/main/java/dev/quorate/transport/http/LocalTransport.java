@@ -8,6 +8,8 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.local.LocalAddress;
@@ -59,6 +61,9 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
                 boolean http1 = !localAddress().id().endsWith(HttpEndpoint.HTTP2_SUFFIX);
                 LocalFlowControl.install(accepted, client, memory.requests(), http1);
                 IntConsumer calls = client.attr(CALLS).get();
+                if (calls != null) {
+                    accepted.pipeline().addFirst(new FirstRead(calls));
+                }
                 accepted.attr(StreamOutput.ABORT).set(client.attr(ABORT).get());
                 String address = accepted.remoteAddress().id();
                 connections.put(
@@ -71,6 +76,23 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
                 accepted.closeFuture().addListener(closed -> connections.remove(address));
             }
             return accepted;
+        }
+    }
+
+    /** Counts a connection as busy until Vert.x has read its first bytes, however long its event loop lags. */
+    private static final class FirstRead extends ChannelInboundHandlerAdapter {
+        private final IntConsumer calls;
+
+        FirstRead(IntConsumer calls) {
+            this.calls = calls;
+            calls.accept(1);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            context.pipeline().remove(this);
+            context.fireChannelRead(bytes);
+            context.executor().execute(() -> calls.accept(-1)); // after the rest of this read
         }
     }
 

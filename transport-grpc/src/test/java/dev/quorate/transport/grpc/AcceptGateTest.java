@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.transport.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class AcceptGateTest {
+    private int room;
+    private final EmbeddedChannel port = new EmbeddedChannel(new AcceptGate(connection -> room > 0 && room-- > 0));
+    private final EmbeddedChannel first = new EmbeddedChannel();
+    private final EmbeddedChannel second = new EmbeddedChannel();
+
+    private void pause(int times) {
+        for (int i = 0; i < times; i++) {
+            port.advanceTimeBy(AcceptGate.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            port.runScheduledPendingTasks();
+        }
+    }
+
+    @Test
+    void letsConnectionsWaitForRoomInTheirOrder() {
+        port.freezeTime();
+        port.writeInbound(first, second);
+        assertThat(port.inboundMessages()).isEmpty();
+        assertThat(port.config().isAutoRead()).isFalse();
+
+        room = 1;
+        pause(1);
+        assertThat(port.inboundMessages()).containsExactly(first);
+        assertThat(port.config().isAutoRead()).isFalse();
+
+        room = 1;
+        pause(1);
+        assertThat(port.inboundMessages()).containsExactly(first, second);
+        assertThat(port.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void refusesConnectionsAfterALongWaitUntilThereIsRoomAgain() {
+        port.freezeTime();
+        port.writeInbound(first);
+        pause(AcceptGate.PAUSES_MAX - 1);
+        assertThat(first.isOpen()).isTrue();
+        pause(1);
+        port.writeInbound(second);
+        assertThat(first.isOpen()).isFalse();
+        assertThat(second.isOpen()).isFalse();
+
+        room = 1;
+        EmbeddedChannel third = new EmbeddedChannel();
+        port.writeInbound(third);
+        assertThat(port.inboundMessages()).containsExactly(third);
+    }
+
+    @Test
+    void closesWaitingConnectionsWithThePort() {
+        port.writeInbound(first);
+        port.close();
+        assertThat(first.isOpen()).isFalse();
+    }
+}
