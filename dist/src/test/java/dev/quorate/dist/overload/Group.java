@@ -38,6 +38,8 @@ final class Group {
         ENDED,
         /** A response has delivered data. */
         DATA,
+        /** The same, or all requests have ended, because other clients had taken the room. */
+        DATA_OR_REFUSALS,
         /** A request has ended with the expected result, and with the expected size. */
         RESULT,
         /** The same, and each client has a result. */
@@ -151,6 +153,7 @@ final class Group {
                     case SENT -> System.nanoTime() - sentNanos > QUIET_NANOS;
                     case ENDED -> ended > 0;
                     case DATA -> withData > 0;
+                    case DATA_OR_REFUSALS -> withData > 0 || ended == started;
                     case RESULT -> asExpected > 0;
                     case ALL_RESULTS -> asExpected > 0 && ended >= connections * streams;
                     case REPEATED -> asExpected > 0 && ended >= connections * streams * repetitions;

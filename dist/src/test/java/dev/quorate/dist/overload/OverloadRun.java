@@ -103,18 +103,20 @@ final class OverloadRun {
     }
 
     private void runRounds(List<Step> steps, long millis, GoodClient client) throws IOException, InterruptedException {
-        long rounds = Math.max(1, (millis / steps.size() + STEP_MILLIS_MAX - 1) / STEP_MILLIS_MAX);
         Conditions.await("the first requests of the well-behaved client", client::hasTriedAll);
         Server.Memory base = server.isQuorate() ? server.memory() : new Server.Memory(0, 0, Map.of());
-        for (int round = 0; round < rounds; round++) {
-            for (Step step : steps) {
-                run(step, millis / steps.size() / rounds, client);
-                if (!server.poll()) {
-                    return;
-                }
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        boolean goesOn = true;
+        for (int done = 1; goesOn; done++) { // at least one round
+            run(steps.get((done - 1) % steps.size()), Math.min(STEP_MILLIS_MAX, millis / steps.size()), client);
+            if (!server.poll()) {
+                return;
             }
-            client.verify();
-            data.reset(client::awaitWatch);
+            goesOn = done < steps.size() || System.nanoTime() - end < 0;
+            if (!goesOn || done % steps.size() == 0) {
+                client.verify();
+                data.reset(client::awaitWatch);
+            }
         }
         if (server.isQuorate()) {
             awaitBase(base);
