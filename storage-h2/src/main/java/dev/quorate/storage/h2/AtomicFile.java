@@ -110,16 +110,27 @@ final class AtomicFile extends FileBase {
             int at = HEAD + count * Long.BYTES + i * BLOCK;
             written.put(all.getLong(HEAD + i * Long.BYTES), Arrays.copyOfRange(all.array(), at, at + BLOCK));
         }
+        checkRecovered(sizeThen);
         if (count > 0 && !readOnly) {
             blocks.write(written, sizeThen);
             written.clear();
         }
-        long whole = blocks.room() / CONTENT;
-        if (whole + written.tailMap(whole).size() < SummedBlocks.blocks(sizeThen)) {
-            throw new IOException(
-                    "the file has " + file.size() + " bytes instead of " + SummedBlocks.blocks(sizeThen) * BLOCK);
-        }
         size = sizeThen;
+    }
+
+    /** Checks that the file and the blocks of the journal together are a content of this size. */
+    private void checkRecovered(long content) throws IOException {
+        if (content < 0 || content > Long.MAX_VALUE / 2) {
+            throw new IOException("the journal is damaged: it has the size " + content);
+        }
+        long needed = SummedBlocks.blocks(content);
+        if (written.subMap(0L, needed).size() < written.size()) {
+            throw new IOException("the journal is damaged: it has a block outside the " + needed + " of the file");
+        }
+        long whole = blocks.room() / CONTENT;
+        if (whole + written.tailMap(whole).size() < needed) {
+            throw new IOException("the file has " + file.size() + " bytes instead of " + needed * BLOCK);
+        }
     }
 
     private static int checksum(byte[] journal, int length) {
