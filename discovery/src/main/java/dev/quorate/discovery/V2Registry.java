@@ -68,7 +68,10 @@ final class V2Registry implements Registry {
 
     @Override
     public int size() throws IOException {
-        Map<?, ?> answer = get("/" + CONFIG + "/size?quorum=true", requestTimeout);
+        return sizeOf(get("/" + CONFIG + "/size?quorum=true", requestTimeout));
+    }
+
+    static int sizeOf(Map<?, ?> answer) throws IOException {
         if (errorOf(answer) == KEY_NOT_FOUND) {
             throw new IOException("discovery: size key not found");
         }
@@ -81,10 +84,16 @@ final class V2Registry implements Registry {
 
     @Override
     public List<Entry> entries() throws IOException {
+        return entriesOf(get("?quorum=true", requestTimeout));
+    }
+
+    static List<Entry> entriesOf(Map<?, ?> answer) throws IOException {
         List<Entry> entries = new ArrayList<>();
-        if (nodeOf(get("?quorum=true", requestTimeout)).get("nodes") instanceof List<?> nodes) {
+        if (nodeOf(answer).get("nodes") instanceof List<?> nodes) {
             for (Object node : nodes) {
-                Map<?, ?> fields = (Map<?, ?>) node;
+                if (!(node instanceof Map<?, ?> fields)) {
+                    throw new IOException("discovery: bad discovery endpoint");
+                }
                 String key = String.valueOf(fields.get("key"));
                 String name = key.substring(key.lastIndexOf('/') + 1);
                 if (!name.equals(CONFIG)) { // hidden in etcd, but other services may list it
@@ -170,6 +179,15 @@ final class V2Registry implements Registry {
 
     private Map<?, ?> send(HttpCaller.Request request, Duration timeout) throws IOException {
         HttpCaller.Response response = exchange(request, timeout);
+        Map<?, ?> answer = answerOf(response);
+        if ("quorum=true".equals(request.url().getQuery())) {
+            String header = response.headers().getOrDefault("X-Etcd-Index", "");
+            index = header.matches("[0-9]{1,18}") ? Long.parseLong(header) : 0;
+        }
+        return answer;
+    }
+
+    static Map<?, ?> answerOf(HttpCaller.Response response) throws IOException {
         if (response.status() >= SERVER_ERROR) {
             throw new UnavailableException("status " + response.status());
         }
@@ -179,10 +197,6 @@ final class V2Registry implements Registry {
         if (!(JsonTree.parse(response.body()) instanceof Map<?, ?> answer)) {
             throw new IOException("discovery: bad discovery endpoint"
                     + (response.status() == NOT_FOUND ? " (its server needs --enable-v2)" : ""));
-        }
-        if ("quorum=true".equals(request.url().getQuery())) {
-            String header = response.headers().getOrDefault("X-Etcd-Index", "");
-            index = header.matches("[0-9]{1,18}") ? Long.parseLong(header) : 0;
         }
         return answer;
     }

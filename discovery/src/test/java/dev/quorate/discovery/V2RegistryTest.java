@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.discovery.DiscoverySettings;
+import dev.quorate.api.mutation.Mutations;
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,6 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,5 +77,27 @@ class V2RegistryTest {
         assertThatThrownBy(open(response, LONG, LONG)::awaitChange)
                 .isInstanceOf(UnavailableException.class)
                 .hasMessage("the watch was refused: Insufficient credentials");
+    }
+
+    @Test
+    void refusesAnEntryThatIsNoObject() {
+        String body = "{\"node\":{\"nodes\":[1]}}";
+        String response = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        assertThatThrownBy(open(response, LONG, LONG)::entries)
+                .isExactlyInstanceOf(IOException.class)
+                .hasMessage("discovery: bad discovery endpoint");
+    }
+
+    @Test
+    void readsOrRefusesMutatedReplies() {
+        new Mutations(IOException.class, body -> {
+                    Map<?, ?> answer = V2Registry.answerOf(new HttpCaller.Response(200, Map.of(), body));
+                    V2Registry.entriesOf(answer);
+                    V2Registry.sizeOf(answer);
+                })
+                .checkMutationsOf(
+                        "{\"errorCode\":0,\"message\":\"\\u00e9\",\"node\":{\"value\":\"3\",\"ttl\":1.5}}",
+                        "{\"node\":{\"value\":1,\"dir\":true,\"nodes\":[{\"key\":\"/t/_config\",\"nodes\":[]},"
+                                + "{\"key\":\"/t/1\",\"value\":\"a=http://a:1\",\"createdIndex\":7},{}]}}");
     }
 }
