@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -50,7 +51,7 @@ final class PemKeys {
             return Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
-        } catch (IOException e) {
+        } catch (IOException | InvalidPathException e) {
             throw new IOException("open " + file + ": " + e.getMessage(), e);
         }
     }

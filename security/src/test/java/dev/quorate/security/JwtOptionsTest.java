@@ -4,10 +4,14 @@ package dev.quorate.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,5 +108,35 @@ class JwtOptionsTest {
         assertRefused(
                 Map.of("sign-method", "RS256", "priv-key", text.toString()),
                 "invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key");
+    }
+
+    @Test
+    void refusesAnInvalidFileName() {
+        assertRefused(Map.of("sign-method", "HS256", "priv-key", "a\0b"), INVALID);
+    }
+
+    /** Parses names and values that are separated by spaces. Files are looked for only in the folder of the test. */
+    private void parseInFolder(String input) throws IOException {
+        Map<String, String> options = new HashMap<>();
+        String[] words = input.split(" ", -1);
+        for (int i = 0; i + 1 < words.length; i += 2) {
+            String value = words[i + 1];
+            options.put(words[i], words[i].endsWith("-key") ? folder + "/" + value.replaceAll("[/\\\\]", "") : value);
+        }
+        new JwtSigner(JwtOptions.parse(options));
+    }
+
+    @Test
+    void parsesOrRefusesMutatedOptions() throws Exception {
+        List<String> valid = new ArrayList<>();
+        for (String method : List.of("RS256", "ES256", "EdDSA")) {
+            TestKeys keys = TestKeys.create(folder, method);
+            Files.copy(keys.privateKey(), folder.resolve("private" + valid.size()));
+            Files.copy(keys.publicKey(), folder.resolve("public" + valid.size()));
+            valid.add("sign-method " + method + " priv-key private" + valid.size() + " pub-key public" + valid.size());
+        }
+        valid.add("sign-method HS512 priv-key private0 ttl 1h0.5s colour red");
+        valid.add("sign-method PS384 pub-key public0 ttl -5m");
+        new Mutations(IOException.class, this::parseInFolder).slow().checkMutationsOf(valid.toArray(String[]::new));
     }
 }
