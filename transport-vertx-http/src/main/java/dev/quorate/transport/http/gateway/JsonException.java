@@ -3,10 +3,16 @@ package dev.quorate.transport.http.gateway;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
+import java.util.regex.Pattern;
 
 /** Thrown for a request that is not the expected JSON. The client gets the message. */
 final class JsonException extends RuntimeException {
     private static final long serialVersionUID = 1;
+
+    /** What Jackson appends for programmers: a place in a source that it does not show, and its own settings. */
+    private static final Pattern REMARKS = Pattern.compile(
+            "(?s) \\((?:(?:for \\w+ starting|start marker) at \\[Source|not recognized as|consider enabling).*"
+                    + "|: enable `.*|, from `[^`]*`");
 
     JsonException(String message) {
         super(message, null, false, false);
@@ -19,7 +25,10 @@ final class JsonException extends RuntimeException {
 
     /** Returns the error for a failure of the parser, which reads only from memory. */
     static JsonException syntax(IOException failure) {
-        return syntax(
-                failure instanceof JsonProcessingException known ? known.getOriginalMessage() : failure.toString());
+        return syntax(failure instanceof JsonProcessingException known ? problemOf(known) : failure.toString());
+    }
+
+    private static String problemOf(JsonProcessingException failure) {
+        return REMARKS.matcher(failure.getOriginalMessage()).replaceFirst("");
     }
 }

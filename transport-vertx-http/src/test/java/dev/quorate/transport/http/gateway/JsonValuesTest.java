@@ -30,6 +30,8 @@ class JsonValuesTest {
     /** The limit with the default of {@code --max-request-bytes}. */
     private static final int BYTES_MAX = 8 << 20;
 
+    private static final String PARSER_WORDS = "Source|REDACTED|Feature|StreamRead|ALLOW_|`";
+
     private static JsonValues values(Bytes text, int pieceBytes) {
         return values(text, pieceBytes, new RequestBudget(MemoryBudget.ofJvm()), Runnable::run);
     }
@@ -94,6 +96,30 @@ class JsonValuesTest {
         assertThatThrownBy(() -> txn("{\"unknown\":" + text + "}", 2))
                 .isInstanceOf(JsonException.class)
                 .hasMessageStartingWith("invalid JSON: ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[1}", "{\"a\":1]", "]", "[1", "{\"a\":[", "NaN", "+1", "/*", "[-Infinity]", "[\036"})
+    void syntaxErrorsSayNothingOfTheParser(String value) {
+        for (String text : List.of(value, "{\"unknown\":" + value, "{\"unknown\":" + value + "}")) {
+            Bytes bytes = Bytes.utf8(text);
+            assertThatThrownBy(() -> RequestDecoder.decode(TxnRequest.getDescriptor(), bytes))
+                    .isInstanceOf(JsonException.class)
+                    .message()
+                    .doesNotContainPattern(PARSER_WORDS);
+            assertThatThrownBy(() -> txn(text, 2))
+                    .isInstanceOf(JsonException.class)
+                    .message()
+                    .doesNotContainPattern(PARSER_WORDS);
+        }
+    }
+
+    @Test
+    void syntaxErrorsKeepTheProblem() {
+        assertThatThrownBy(() -> txn("{\"a\":[1}", 2))
+                .hasMessage("invalid JSON: Unexpected close marker '}': expected ']'");
+        assertThatThrownBy(() -> txn("[".repeat(1501), 2))
+                .hasMessage("invalid JSON: Document nesting depth (1501) exceeds the maximum allowed (1500)");
     }
 
     /** A text that the decoder accepts as a whole gives the same, valid message in pieces of any length. */
