@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import dev.quorate.api.mutation.Mutations;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,5 +76,15 @@ class FlagsTest {
     @Test
     void refusesArgumentsAfterTwoDashes() {
         assertThatThrownBy(() -> flags.parse(List.of("--", "stray"))).hasMessage("\"stray\" is not a valid flag");
+    }
+
+    @Test
+    void parsesOrRefusesMutatedCommandLines() {
+        new Mutations(Flags.UsageException.class, line -> flags.parse(List.of(line.split(" ", -1))))
+                .checkMutationsOf(
+                        "-name a --data-dir=d -max-wals=0x3 --unsafe-no-fsync --pre-vote=false --",
+                        "--feature-gates=LeaseCheckpoint=true --feature-gates CompactHashCheck=1 --force",
+                        "--listen-client-urls http://[::1]:2379,unix://a:1 --grpc-keepalive-timeout=1m0.5s",
+                        "--quota-backend-bytes=-1 --max-concurrent-streams 7 --cors=* --v2-deprecation=write-only");
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.mutation.Mutations;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,5 +49,23 @@ class ProxyFlagsTest {
                         Flags.UsageException.class,
                         e -> assertThat(e.exitCode()).isZero());
         assertThat(ProxyFlags.of(List.of("gateway")).usage()).contains("--retry-delay duration (default 1m0s)");
+    }
+
+    /** An accepted value must also be readable, because the commands convert it only later. */
+    private static void parseAndRead(String line) {
+        ProxyFlags flags = parse(("grpc-proxy " + line).split(" ", -1));
+        flags.list("endpoints");
+        flags.isSet("debug");
+        flags.duration("grpc-keepalive-timeout");
+        flags.number("resolver-ttl");
+        flags.number("max-concurrent-streams");
+    }
+
+    @Test
+    void parsesOrRefusesMutatedCommandLines() {
+        new Mutations(Flags.UsageException.class, ProxyFlagsTest::parseAndRead)
+                .checkMutationsOf(
+                        "--endpoints=a:1,b:2 start --endpoints c:3 --debug --debug=false",
+                        "start --grpc-keepalive-timeout 1m0.5s --resolver-ttl=-0x10 --max-concurrent-streams=7");
     }
 }

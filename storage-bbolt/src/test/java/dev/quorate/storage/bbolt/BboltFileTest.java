@@ -4,11 +4,17 @@ package dev.quorate.storage.bbolt;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.StorageReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,27 +27,65 @@ class BboltFileTest {
 
     private static final int META_CHECKSUM_AT = 72;
 
-    @Test
-    void readsOrRefusesMutatedPages(@TempDir Path folder) throws IOException {
-        Contents contents = Contents.empty()
-                .with("meta", Bytes.utf8("inline"), Bytes.utf8("value"))
+    private static final BboltSettings SETTINGS =
+            new BboltSettings(new CommitSettings(1_000_000_000, Integer.MAX_VALUE), 1 << 20, 1 << 20, 1 << 20);
+
+    private byte[] valid = new byte[0];
+    private String validHeads = "";
+
+    @BeforeEach
+    void makeFile() throws IOException {
+        valid = Contents.empty()
+                .with("meta", Bytes.utf8("consistent_index"), Bytes.wrap(new byte[Long.BYTES]))
                 .with("key", Bytes.utf8("a"), Bytes.utf8("1"))
                 .with("key", Bytes.utf8("b"), Bytes.wrap(new byte[3000]))
                 .with("key", Bytes.utf8("c"), Bytes.wrap(new byte[5000]))
-                .with("key", Bytes.utf8("d"), Bytes.wrap(new byte[3000]));
-        byte[] valid = contents.file();
+                .with("key", Bytes.utf8("d"), Bytes.wrap(new byte[3000]))
+                .file();
         StringBuilder heads = new StringBuilder();
         for (int at = 0; at < valid.length; at += PAGE) {
             Layout.writeLong(valid, at + PAGE - PageChecksum.BYTES, 0); // as etcd writes a page
             heads.append(Mutations.input(Arrays.copyOfRange(valid, at, at + HEAD)));
         }
+        validHeads = heads.toString();
+    }
+
+    @Test
+    void readsOrRefusesMutatedPages(@TempDir Path folder) throws IOException {
         Path file = Files.write(folder.resolve("snapshot"), valid);
         Mutations mutations = new Mutations(SnapshotException.class, input -> {
             Files.write(file, withHeads(valid, Mutations.bytes(input)), StandardOpenOption.WRITE);
             Contents.read(file);
         });
+        mutations.checkMutationsOf(validHeads);
+    }
 
-        mutations.checkMutationsOf(heads.toString());
+    @Test
+    void opensOrRefusesMutatedStores() {
+        new Mutations(StorageException.class, input -> openAndRead(withHeads(valid, Mutations.bytes(input))))
+                .checkMutationsOf(validHeads);
+    }
+
+    /** Opens the file as the engine does, and reads each row in both directions and by its key. */
+    private static void openAndRead(byte[] content) throws IOException {
+        Path directory = Path.of("store");
+        SimulatedDisk disk = new SimulatedDisk(new Random(0));
+        try (Disk.BlockFile file = disk.open(directory.resolve(BboltEngine.FILE))) {
+            file.write(0, content, content.length);
+        }
+        try (BboltEngine engine =
+                BboltEngine.open(disk, directory, Contents.BUCKETS, SETTINGS, CommitPhases.unmeasured())) {
+            for (Bucket bucket : Contents.BUCKETS) {
+                for (boolean reverse : new boolean[] {false, true}) {
+                    try (StorageReader.Cursor rows = engine.scan(bucket, Bytes.EMPTY, null, reverse)) {
+                        while (rows.next()) {
+                            rows.value();
+                            engine.get(bucket, rows.key());
+                        }
+                    }
+                }
+            }
+        }
     }
 
     private static byte[] withHeads(byte[] valid, byte[] heads) {
