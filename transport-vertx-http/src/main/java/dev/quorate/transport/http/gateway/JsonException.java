@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 final class JsonException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What Jackson appends for programmers: a place in a source that it does not show, and its own settings. */
+    /** Remarks of Jackson for programmers: the location in a redacted source, and the names of its settings. */
     private static final Pattern REMARKS = Pattern.compile(
             "(?s) \\((?:(?:for \\w+ starting|start marker) at \\[Source|not recognized as|consider enabling).*"
                     + "|: enable `.*|, from `[^`]*`");
