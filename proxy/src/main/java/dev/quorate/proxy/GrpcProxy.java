@@ -3,6 +3,7 @@ package dev.quorate.proxy;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 @API(status = API.Status.INTERNAL)
 public final class GrpcProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
-    private static final int RECONNECT_SECONDS = 1;
+    private static final int TICK_SECONDS = 1;
     private static final int SYNC_SECONDS_MAX = 5;
     private static final int STOP_SECONDS_MAX = 2;
 
@@ -52,15 +53,16 @@ public final class GrpcProxy implements AutoCloseable {
      */
     public static GrpcProxy start(ProxySettings settings, Metrics metrics, FaultHandler faults) throws IOException {
         ScheduledExecutorService timer = new GuardedTimer(faults);
-        GrpcUpstream upstream = GrpcUpstream.connect(settings.endpoints(), settings.connections());
+        MemoryBudget memory = MemoryBudget.ofJvm();
+        GrpcUpstream upstream = GrpcUpstream.connect(settings.endpoints(), settings.connections(), memory, timer);
         GrpcProxy proxy = new GrpcProxy(upstream, timer);
         try {
-            proxy.listen(settings, metrics, faults);
+            proxy.listen(settings, memory, metrics, faults);
         } catch (IOException | RuntimeException e) {
             proxy.close();
             throw e;
         }
-        timer.scheduleWithFixedDelay(upstream::reconnect, RECONNECT_SECONDS, RECONNECT_SECONDS, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(upstream::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
         long syncNanos = settings.syncInterval().toNanos();
         if (syncNanos > 0) {
             timer.scheduleWithFixedDelay(proxy::updateEndpoints, syncNanos, syncNanos, TimeUnit.NANOSECONDS);
@@ -68,11 +70,12 @@ public final class GrpcProxy implements AutoCloseable {
         return proxy;
     }
 
-    private void listen(ProxySettings settings, Metrics metrics, FaultHandler faults) throws IOException {
+    private void listen(ProxySettings settings, MemoryBudget memory, Metrics metrics, FaultHandler faults)
+            throws IOException {
         MemberMetrics pages = new MemberMetrics(
                 settings.connections().tls(), () -> upstream.endpoints().get(0));
-        ProxyCore services =
-                ProxyCore.start(upstream, settings.services(), timer, GuardedTimer::nanos, metrics, pages::read);
+        ProxyCore services = ProxyCore.start(
+                upstream, settings.services(), timer, GuardedTimer::nanos, memory, metrics, pages::read);
         core = services;
         ApiTransport.Running clients = ServiceLoader.load(ApiTransport.class)
                 .findFirst()

@@ -35,6 +35,7 @@ final class Server implements AutoCloseable {
     private @Nullable ControlGroup group;
     private long residentBytesLimit = Long.MAX_VALUE;
     private long residentBytesPeak;
+    private String metricsPath = "/metrics";
 
     /**
      * Memory that a full collection does not free, in bytes.
@@ -63,6 +64,21 @@ final class Server implements AutoCloseable {
             process = ServerProcess.spawn(builder, work, port);
         });
         process().awaitReady();
+    }
+
+    void startProxy(Server member) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(
+                TestPrograms.quorate().toString(),
+                "grpc-proxy",
+                "start",
+                "--endpoints=127.0.0.1:" + member.port,
+                "--listen-addr=127.0.0.1:" + port,
+                "--advertise-client-url=127.0.0.1:" + port,
+                "--metrics-addr=http://127.0.0.1:" + metricsPort);
+        builder.environment().merge("QUORATE_JAVA_OPTS", "-Xmx256m", (given, own) -> given + " " + own);
+        process = ServerProcess.spawn(builder, work, port);
+        process.awaitLine("started gRPC proxy");
+        metricsPath = "/proxy/metrics";
     }
 
     /** Starts etcd, and returns a description of how its memory is limited. */
@@ -145,7 +161,7 @@ final class Server implements AutoCloseable {
 
     /** Returns the sum of the series whose names begin with a text. */
     long metric(String name) throws IOException {
-        return (long) Calls.http(metricsPort, "GET /metrics", "")
+        return (long) Calls.http(metricsPort, "GET " + metricsPath, "")
                 .lines()
                 .filter(line -> line.startsWith(name))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
@@ -154,7 +170,7 @@ final class Server implements AutoCloseable {
 
     Map<String, Long> shares() throws IOException {
         Map<String, Long> shares = new TreeMap<>();
-        SHARE.matcher(Calls.http(metricsPort, "GET /metrics", ""))
+        SHARE.matcher(Calls.http(metricsPort, "GET " + metricsPath, ""))
                 .results()
                 .forEach(share -> shares.put(share.group(1), (long) Double.parseDouble(share.group(2))));
         return shares;

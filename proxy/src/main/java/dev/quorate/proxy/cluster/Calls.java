@@ -84,10 +84,14 @@ final class Calls {
 
     /** Starts a call with streams of messages. The caller requests responses from the returned call. */
     ClientCall<Bytes, Bytes> stream(String method, boolean requireLeader, ClientCall.Listener<Bytes> listener) {
-        ClientCall<Bytes, Bytes> call =
-                newCall(method, MethodDescriptor.MethodType.BIDI_STREAMING, CallOptions.DEFAULT);
+        ClientCall<Bytes, Bytes> call = newStream(method, CallOptions.DEFAULT);
         call.start(listener, headers(requireLeader));
         return call;
+    }
+
+    /** Returns such a call before its start, for which the caller passes {@link #headers}. */
+    ClientCall<Bytes, Bytes> newStream(String method, CallOptions options) {
+        return newCall(method, MethodDescriptor.MethodType.BIDI_STREAMING, options);
     }
 
     private ClientCall<Bytes, Bytes> newCall(String method, MethodDescriptor.MethodType type, CallOptions options) {
@@ -102,7 +106,7 @@ final class Calls {
         return endpoints.next().newCall(descriptor, options);
     }
 
-    private Metadata headers(boolean requireLeader) {
+    Metadata headers(boolean requireLeader) {
         Metadata headers = new Metadata();
         if (!caller.token().isEmpty()) {
             headers.put(TOKEN, caller.token());

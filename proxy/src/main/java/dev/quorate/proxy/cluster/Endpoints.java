@@ -21,9 +21,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Connections to the members, one per endpoint. Calls use the connected ones in turn. Thread-safe. */
 final class Endpoints {
+    /** Bytes that a member may send on a stream beyond the requested messages. */
+    static final int WINDOW_BYTES = 1 << 20;
+
     private static final String HTTPS = "https://";
     private static final String HTTP = "http://";
-    private static final int WINDOW_BYTES = 1 << 20;
     private static final int METADATA_BYTES_MAX = 1 << 20;
 
     private final ConnectionSettings settings;

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.cluster;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
@@ -14,18 +9,16 @@ import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.inbound.Maintenance;
-import dev.quorate.api.message.WatchMessages;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.proxy.service.Upstream;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
 /** The members of a cluster over gRPC. Thread-safe. */
 @API(status = API.Status.INTERNAL)
@@ -38,10 +31,14 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
 
     private final ConnectionSettings settings;
     private final Endpoints endpoints;
+    private final WatchIntake intake;
+    private final MemoryShare responseShare;
     private final Map<String, Renewals> renewals = new LinkedHashMap<>(16, 0.75f, true); // by token; guarded by itself
     private long tokenChars; // guarded by the renewals
 
-    private GrpcUpstream(ConnectionSettings settings) {
+    private GrpcUpstream(ConnectionSettings settings, MemoryBudget memory, Executor executor) {
+        this.intake = new WatchIntake(memory.share(MemoryBudget.Use.WATCHES), executor);
+        this.responseShare = memory.share(MemoryBudget.Use.RESPONSES);
         this.settings = settings;
         this.endpoints = new Endpoints(settings);
     }
@@ -51,11 +48,14 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
      *
      * @param urls endpoints of the members, with or without a scheme; at least one
      * @param settings settings of the connections
+     * @param memory counts the watch responses and snapshots that arrive
+     * @param executor runs short tasks
      * @return the members
      * @throws IllegalArgumentException if an endpoint is malformed
      */
-    public static GrpcUpstream connect(List<String> urls, ConnectionSettings settings) {
-        GrpcUpstream upstream = new GrpcUpstream(settings);
+    public static GrpcUpstream connect(
+            List<String> urls, ConnectionSettings settings, MemoryBudget memory, Executor executor) {
+        GrpcUpstream upstream = new GrpcUpstream(settings, memory, executor);
         upstream.endpoints.set(urls);
         return upstream;
     }
@@ -78,9 +78,10 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
         endpoints.set(urls);
     }
 
-    /** Tries to connect at once to endpoints that could not be reached. */
-    public void reconnect() {
+    /** Call it once a second. Connects to endpoints that could not be reached, and passes over silent watchers. */
+    public void tick() {
         endpoints.reconnect();
+        intake.tick();
     }
 
     private Calls calls(Caller caller) {
@@ -123,7 +124,7 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
 
     @Override
     public Maintenance maintenance(Caller caller) {
-        return new RemoteMaintenance(calls(caller));
+        return new RemoteMaintenance(calls(caller), responseShare);
     }
 
     @Override
@@ -143,48 +144,9 @@ public final class GrpcUpstream implements Upstream, AutoCloseable {
 
     @Override
     public Runnable watch(Caller caller, WatchCreateRequest request, Responses responses) {
-        WatchListener listener = new WatchListener(responses);
-        ClientCall<Bytes, Bytes> call = calls(caller).stream("etcdserverpb.Watch/Watch", true, listener);
-        listener.call = call;
-        call.request(1);
-        ProtoWriter writer = new ProtoWriter();
-        WatchMessages.write(writer, request);
-        call.sendMessage(writer.toBytes());
-        return () -> {
-            listener.canceled = true;
-            call.cancel("the watcher is no longer needed", null);
-        };
-    }
-
-    private static final class WatchListener extends ClientCall.Listener<Bytes> {
-        private final Responses responses;
-        private volatile boolean canceled;
-        private volatile @Nullable ClientCall<Bytes, Bytes> call;
-
-        WatchListener(Responses responses) {
-            this.responses = responses;
-        }
-
-        @Override
-        public void onMessage(Bytes message) {
-            if (!canceled) {
-                responses.onResponse(WatchMessages.response(new ProtoReader(message)));
-            }
-            ClientCall<Bytes, Bytes> running = call;
-            if (running != null) {
-                running.request(1);
-            }
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            if (!canceled) {
-                responses.onEnd(
-                        status.isOk()
-                                ? new EtcdException(StatusCode.UNAVAILABLE, "the member has ended the stream")
-                                : Calls.failureOf(status));
-            }
-        }
+        RemoteWatch watch = new RemoteWatch(calls(caller), intake, request, responses);
+        watch.open();
+        return watch::cancel;
     }
 
     @Override

@@ -4,6 +4,8 @@ package dev.quorate.proxy.cluster;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.MaintenanceMessages;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
@@ -19,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Maintenance service of the members. */
-record RemoteMaintenance(Calls calls) implements Maintenance {
+record RemoteMaintenance(Calls calls, MemoryShare responses) implements Maintenance {
     private static final String SERVICE = "etcdserverpb.Maintenance/";
 
     @Override
@@ -55,7 +57,7 @@ record RemoteMaintenance(Calls calls) implements Maintenance {
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return CompletableFuture.completedFuture(RemoteSnapshot.open(calls));
+        return RemoteSnapshot.open(calls, new ResponseMemory(responses));
     }
 
     @Override

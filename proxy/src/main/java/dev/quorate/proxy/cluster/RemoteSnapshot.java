@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.MaintenanceMessages;
 import dev.quorate.api.model.SnapshotResponse;
 import io.grpc.ClientCall;
@@ -13,9 +14,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Snapshot that a member sends. Holds at most one part in memory. */
+/** Snapshot that a member sends. Holds at most one part and the window of its stream in memory. */
 final class RemoteSnapshot extends ClientCall.Listener<Bytes> implements SnapshotStream {
     /**
      * Part of the snapshot, or its end.
@@ -29,16 +31,22 @@ final class RemoteSnapshot extends ClientCall.Listener<Bytes> implements Snapsho
     private final BlockingQueue<Received> received = new ArrayBlockingQueue<>(2);
 
     private final ClientCall<Bytes, Bytes> call;
+    private final ResponseMemory memory;
 
-    private RemoteSnapshot(Calls calls) {
+    private RemoteSnapshot(Calls calls, ResponseMemory memory) {
+        this.memory = memory;
         call = calls.stream("etcdserverpb.Maintenance/Snapshot", false, this);
     }
 
-    static RemoteSnapshot open(Calls calls) {
-        RemoteSnapshot snapshot = new RemoteSnapshot(calls);
+    /** Starts the call if the account has room for its window. The transport counts the parts that it takes. */
+    static CompletableFuture<SnapshotStream> open(Calls calls, ResponseMemory memory) {
+        if (!memory.tryReserve(Endpoints.WINDOW_BYTES)) {
+            return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+        }
+        RemoteSnapshot snapshot = new RemoteSnapshot(calls, memory);
         snapshot.call.sendMessage(Bytes.EMPTY);
         snapshot.call.halfClose();
-        return snapshot;
+        return CompletableFuture.completedFuture(snapshot);
     }
 
     @Override
@@ -48,6 +56,7 @@ final class RemoteSnapshot extends ClientCall.Listener<Bytes> implements Snapsho
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        memory.close();
         received.add(new Received(null, status));
     }
 
@@ -74,5 +83,6 @@ final class RemoteSnapshot extends ClientCall.Listener<Bytes> implements Snapsho
     @Override
     public void close() {
         call.cancel("canceled by the client", null);
+        memory.close();
     }
 }

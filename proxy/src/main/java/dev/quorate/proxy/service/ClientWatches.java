@@ -17,6 +17,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.text.FailureText;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -173,11 +174,7 @@ final class ClientWatches implements WatchStream {
             refuse(failure == null ? "" : FailureText.of(EtcdException.causeOf(failure)));
         } else {
             offer(new WatchResponse(header, watcher.id, true, false, 0, "", false, Events.EMPTY));
-            if (watcher.nextRevision > watcher.createdRevision || room.hasRoom(false)) {
-                shared.join(watcher.target, watcher);
-            } else {
-                pause(watcher);
-            }
+            shared.join(watcher.target, watcher);
         }
         return null;
     }
@@ -211,6 +208,7 @@ final class ClientWatches implements WatchStream {
         if (watcher != null) {
             room.removeWatcher(watcher.stateBytes);
             paused.remove(watcher);
+            watcher.reserve(0);
         }
         return watcher;
     }
@@ -262,7 +260,8 @@ final class ClientWatches implements WatchStream {
         return next;
     }
 
-    private synchronized void pause(Watcher watcher) {
+    private synchronized void pause(Watcher watcher, long bytes) {
+        watcher.refusedBytes = bytes;
         paused.add(watcher);
         if (queue.isEmpty()) {
             resumeLater();
@@ -283,20 +282,23 @@ final class ClientWatches implements WatchStream {
         }
     }
 
-    /** Lets the paused watchers continue once the client has read everything and there is memory for more. */
+    /** Once the client has read everything, lets those paused watchers continue whose next response fits. */
     private void resume() {
-        List<Watcher> resumed;
+        List<Watcher> resumed = new ArrayList<>();
         synchronized (this) {
             if (!queue.isEmpty() || paused.isEmpty()) {
                 return;
             }
-            if (!room.hasRoom(live)) {
-                room.countRefusal();
-                resumeLater();
-                return;
+            for (Watcher watcher : paused) {
+                if (room.admits(watcher.refusedBytes, live)) {
+                    watcher.reserve(live ? 0 : watcher.refusedBytes);
+                    resumed.add(watcher);
+                }
             }
-            resumed = List.copyOf(paused);
-            paused.clear();
+            resumed.forEach(paused::remove);
+            if (!paused.isEmpty()) {
+                resumeLater();
+            }
         }
         resumed.forEach(watcher -> shared.join(watcher.target, watcher));
     }
@@ -327,6 +329,8 @@ final class ClientWatches implements WatchStream {
         private volatile long nextRevision; // changed by one shared watcher at a time
         private volatile ResponseHeader lastHeader;
         private volatile boolean open = true;
+        private long refusedBytes; // guarded by the stream
+        private volatile long reservedBytes; // changed under the lock of the stream
 
         Watcher(long id, WatchCreateRequest request, ResponseHeader header, long stateBytes) {
             this.id = id;
@@ -338,9 +342,22 @@ final class ClientWatches implements WatchStream {
             this.lastHeader = header;
         }
 
+        /** Sets the room that is kept for its next response, so that only as many read history as have room. */
+        void reserve(long bytes) {
+            synchronized (ClientWatches.this) {
+                room.take(bytes - reservedBytes);
+                reservedBytes = bytes;
+            }
+        }
+
         @Override
         public long nextRevision() {
             return nextRevision;
+        }
+
+        @Override
+        public boolean isLive() {
+            return nextRevision > createdRevision;
         }
 
         @Override
@@ -350,6 +367,9 @@ final class ClientWatches implements WatchStream {
 
         @Override
         public boolean receive(WatchBatch batch) {
+            if (reservedBytes > 0) {
+                reserve(0);
+            }
             WatchResponse response = batch.response();
             if (response.canceled()) {
                 remove(id);
@@ -370,7 +390,7 @@ final class ClientWatches implements WatchStream {
                 if (queueBytes > QUEUE_BYTES_MAX
                         || !room.mayGrow(queueBytes, batch.bytes())
                         || (batch.holders().get() == 0 && !room.admits(batch.bytes(), live))) {
-                    pause(this);
+                    pause(this, batch.bytes());
                     return false;
                 }
             }

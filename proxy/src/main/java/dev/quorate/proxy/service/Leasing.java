@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -117,7 +118,7 @@ final class Leasing {
 
     /** Adds the protocol to the service of a caller. Reads with a token go to a member, which knows the permissions. */
     Kv wrap(Kv kv, Caller caller) {
-        return new LeasingKv(this, kv, caller.token().isEmpty());
+        return new LeasingKv(this, kv, ResponseMemory.UNLIMITED, caller.token().isEmpty());
     }
 
     @Nullable

@@ -25,12 +25,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param leasing claims of this proxy
  * @param kv service of the members, for one caller
+ * @param memory counts the responses to claims
  * @param readsCached whether reads use claims
  */
-record LeasingKv(Leasing leasing, Kv kv, boolean readsCached) implements Kv {
+record LeasingKv(Leasing leasing, Kv kv, ResponseMemory memory, boolean readsCached) implements Kv {
     @Override
-    public Kv within(ResponseMemory memory) {
-        return new LeasingKv(leasing, kv.within(memory), readsCached);
+    public Kv within(ResponseMemory account) {
+        return new LeasingKv(leasing, kv.within(account), account, readsCached);
     }
 
     @Override
@@ -45,7 +46,7 @@ record LeasingKv(Leasing leasing, Kv kv, boolean readsCached) implements Kv {
         }
         return request.serializable() // needs no quorum, unlike a claim
                 ? kv.range(request)
-                : session.claim(request.range().key()).thenApply(value -> respond(request, value));
+                : session.claim(request.range().key(), memory).thenApply(value -> respond(request, value));
     }
 
     private static RangeResponse respond(RangeRequest request, RangeResponse value) {

@@ -3,6 +3,7 @@ package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -100,12 +101,13 @@ final class LeasingSession implements Upstream.Responses {
         return isValid() ? cache.get(key) : null;
     }
 
-    /** Reads the current value of a key from a member, and tries to claim the key. */
-    CompletableFuture<RangeResponse> claim(Bytes key) {
+    /** Reads the current value of a key from a member, and tries to claim the key. The account counts the value. */
+    CompletableFuture<RangeResponse> claim(Bytes key, ResponseMemory memory) {
+        Kv counted = kv.within(memory);
         RangeRequest read = RangeRequest.of(key);
         ClaimCache.Slot slot = cache.reserve(key);
         if (slot == null) {
-            return kv.range(read);
+            return counted.range(read);
         }
         Bytes claim = claims.prefix().concat(key);
         TxnRequest txn = new TxnRequest(
@@ -115,12 +117,12 @@ final class LeasingSession implements Upstream.Responses {
                         Compare.number(key, CompareTarget.LEASE, CompareResult.EQUAL, 0)),
                 List.of(read, PutRequest.of(claim, Bytes.EMPTY).withLease(lease)),
                 List.of(read, RangeRequest.of(claim)));
-        return kv.txn(txn)
+        return counted.txn(txn)
                 .thenApply(response -> handleClaim(key, slot, response))
                 .exceptionallyCompose(
                         failure -> { // for example during a NOSPACE alarm, when reads are still served
                             cache.drop(key);
-                            return kv.range(read);
+                            return counted.range(read);
                         })
                 .whenComplete((response, failure) -> cache.evict().forEach(this::release));
     }

@@ -77,6 +77,7 @@ public final class ProxyCore implements ProxyServices {
      * @param options options of the proxy
      * @param executor runs short tasks on one thread; its shutdown ends the proxy
      * @param nanos monotonic clock, in nanoseconds
+     * @param memory the memory budget
      * @param metrics registry for the metrics of the proxy
      * @param memberMetrics reads the metrics of a member
      * @return the services for callers without a user
@@ -86,12 +87,12 @@ public final class ProxyCore implements ProxyServices {
             ServiceOptions options,
             ScheduledExecutorService executor,
             LongSupplier nanos,
+            MemoryBudget memory,
             Metrics metrics,
             Supplier<CompletableFuture<String>> memberMetrics) {
         Timer timer = (task, delayMillis) -> executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         Upstream upstream = AdaptedUpstream.of(members, options);
         ProxyMetrics measured = new ProxyMetrics(metrics);
-        MemoryBudget memory = MemoryBudget.ofJvm();
         memory.register(metrics);
         MemoryShare caches = memory.share(MemoryBudget.Use.CACHES);
         long cacheBytes = caches.limitBytes() / (options.leasingPrefix().isEmpty() ? 1 : 2);

@@ -6,6 +6,9 @@ interface Receiver {
     /** Returns the first revision that the client has not received yet. */
     long nextRevision();
 
+    /** Returns whether it needs no event from before its creation. */
+    boolean isLive();
+
     /** Returns whether the client still needs events. */
     boolean isOpen();
 

@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Receivers with the same target. They share one watcher at a member, a {@link Feed}. A receiver that needs older
- * events than the feed will report gets a second one, and both are merged once they have reached the same revision.
- * Thread-safe.
+ * events than the feed will report gets a second one, and both are merged once they have reached the same revision. A
+ * receiver does not join a feed that reads older history, because it would wait for all of that. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/watch_broadcasts.go}.
  */
@@ -41,13 +41,14 @@ final class WatchGroup {
         }
         Feed latest = feeds.stream()
                 .filter(feed -> feed.nextRevision <= receiver.nextRevision())
+                .filter(feed -> feed.live || feed.nextRevision == receiver.nextRevision())
                 .max(Comparator.comparingLong(feed -> feed.nextRevision))
                 .orElse(null);
         if (latest != null) {
             latest.receivers.add(receiver);
             return;
         }
-        Feed feed = new Feed(receiver.nextRevision());
+        Feed feed = new Feed(receiver.nextRevision(), receiver.isLive());
         feed.receivers.add(receiver);
         feeds.add(feed);
         feed.connect();
@@ -73,11 +74,13 @@ final class WatchGroup {
     private final class Feed implements Upstream.Responses {
         private final List<Receiver> receivers = new ArrayList<>();
         private long nextRevision;
+        private boolean live;
         private int failures;
         private boolean closed;
         private Runnable cancel = () -> {};
 
-        Feed(long nextRevision) {
+        Feed(long nextRevision, boolean live) {
+            this.live = live;
             this.nextRevision = nextRevision;
         }
 
@@ -115,6 +118,7 @@ final class WatchGroup {
             for (Feed other : feeds) {
                 if (other != this && other.nextRevision == nextRevision) {
                     other.receivers.addAll(receivers);
+                    other.live |= live;
                     receivers.clear();
                     return;
                 }

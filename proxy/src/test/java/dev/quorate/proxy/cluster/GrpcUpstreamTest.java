@@ -10,10 +10,20 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.message.LeaseMessages;
+import dev.quorate.api.message.WatchMessages;
+import dev.quorate.api.model.EventType;
+import dev.quorate.api.model.Events;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.model.WatchResponse;
+import dev.quorate.proxy.service.Upstream;
 import dev.quorate.raft.spi.contract.KeepAliveTimers;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -27,10 +37,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,9 +60,24 @@ class GrpcUpstreamTest {
             LeaseMessages.write(writer, new LeaseKeepAliveResponse(ResponseHeader.ofRevision(1), id, 60));
             call.sendMessage(writer.toBytes());
         }
+
+        void respond(boolean created, long revision, Events events) {
+            ProtoWriter writer = new ProtoWriter();
+            WatchMessages.write(
+                    writer,
+                    new WatchResponse(ResponseHeader.ofRevision(revision), 0, created, false, 0, "", false, events));
+            call.sendMessage(writer.toBytes());
+        }
+
+        void put(long revision, int valueBytes) {
+            KeyValue kv = new KeyValue(Bytes.utf8("a"), revision, revision, 1, Bytes.wrap(new byte[valueBytes]), 0);
+            respond(false, revision, Events.ofEncoded(List.of(Events.encode(EventType.PUT, kv.encode(), null))));
+        }
     }
 
     private final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
+    private final MemoryBudget memory = new MemoryBudget(32 << 20);
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private Server server;
     private GrpcUpstream upstream;
 
@@ -69,7 +96,9 @@ class GrpcUpstreamTest {
                 .start();
         upstream = GrpcUpstream.connect(
                 List.of("http://127.0.0.1:" + server.getPort()),
-                new ConnectionSettings(null, Duration.ZERO, Duration.ZERO, false, 1000, 1 << 20));
+                new ConnectionSettings(null, Duration.ZERO, Duration.ZERO, false, 1000, 16 << 20),
+                memory,
+                tasks::add);
     }
 
     @AfterEach
@@ -149,6 +178,61 @@ class GrpcUpstreamTest {
         received.take().renewed(8);
         assertThat(other.join().id()).isEqualTo(8);
         assertThatThrownBy(refused::join).hasMessageContaining("etcdserver: permission denied");
+    }
+
+    @Test
+    @Timeout(60)
+    void watchersMissNothingWhenTheirResponsesDoNotFitTogether() throws InterruptedException {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        WatchCreateRequest request = WatchCreateRequest.of(KeyRange.single(Bytes.utf8("a")));
+        List<Received> calls = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            upstream.watch(Caller.TRUSTED, request.from(5), new Upstream.Responses() {
+                @Override
+                public void onResponse(WatchResponse response) {
+                    seen.add(
+                            response.created()
+                                    ? "created"
+                                    : "revision " + response.header().revision());
+                }
+
+                @Override
+                public void onEnd(Throwable cause) {
+                    seen.add(cause.toString());
+                }
+            });
+            Received call = received.take();
+            call.respond(true, 10, Events.EMPTY);
+            call.put(5, 1);
+            assertThat(List.of(seen.take(), seen.take())).containsExactly("created", "revision 5");
+            calls.add(call);
+        }
+        calls.forEach(call -> call.put(6, 3 << 20)); // above the window, so that the responses interleave
+        for (int missing = calls.size(); missing > 0; ) {
+            Runnable reopen = tasks.poll(10, TimeUnit.MILLISECONDS);
+            if (reopen != null) {
+                reopen.run();
+                Received call = received.take();
+                assertThat(WatchMessages.request(new ProtoReader(call.message())))
+                        .isEqualTo(request.from(6));
+                call.respond(true, 10, Events.EMPTY);
+                call.put(6, 3 << 20);
+            }
+            for (; !seen.isEmpty(); missing--) {
+                assertThat(seen.take()).isEqualTo("revision 6");
+            }
+        }
+        assertThat(memory.share(MemoryBudget.Use.WATCHES).refusals()).isPositive();
+        assertThat(memory.share(MemoryBudget.Use.WATCHES).usedBytes()).isZero();
+    }
+
+    @Test
+    void refusesSnapshotsBeyondTheShareForResponses() {
+        SnapshotStream first = upstream.maintenance(Caller.TRUSTED).snapshot().join();
+        assertThatThrownBy(upstream.maintenance(Caller.TRUSTED).snapshot()::join)
+                .hasMessageContaining("etcdserver: too many requests");
+        first.close();
+        assertThat(memory.share(MemoryBudget.Use.RESPONSES).usedBytes()).isZero();
     }
 
     @Test

@@ -95,6 +95,35 @@ class ClientWatchesTest {
     }
 
     @Test
+    void aNewWatcherDoesNotWaitForTheHistoryOfAnother() {
+        watching(REQUEST.from(5));
+        ClientWatches current = watching(REQUEST);
+        assertThat(member.watches).hasSize(2);
+        member.watches.get(1).put(11);
+        assertThat(received(current)).containsExactly(11L);
+        watching(REQUEST.from(5));
+        assertThat(member.watches).hasSize(2);
+        watching(REQUEST.from(9));
+        assertThat(member.watches).hasSize(3);
+    }
+
+    @Test
+    void smallEventsPassWhileLargeOnesFillTheQueues() {
+        shared.room().take(memory.share(MemoryBudget.Use.WATCHES).limitBytes() / 2);
+        ClientWatches client = watching(REQUEST.from(5));
+        member.watches.get(0).put(5, 10_000);
+        member.watches.get(0).put(6, 10_000); // pauses the watcher
+        assertThat(received(client)).containsExactly(5L);
+        member.watches.get(1).put(6, 10_000);
+        assertThat(received(client)).containsExactly(6L);
+
+        member.watches.get(1).put(7, 1 << 20);
+        timer.runNext();
+        assertThat(received(client)).isEmpty();
+        assertThat(member.open()).isEmpty();
+    }
+
+    @Test
     void continuesWithTheNextEventAfterAFailedConnection() {
         ClientWatches client = watching(REQUEST);
         member.watches.get(0).put(12);

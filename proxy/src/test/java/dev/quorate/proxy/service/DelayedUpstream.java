@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyRange;
@@ -147,8 +148,21 @@ final class DelayedUpstream implements Timer, AutoCloseable {
         /** Whether the next watcher finds its revision compacted. */
         boolean compacted;
 
+        /** Account of the latest call of the key-value service. */
+        ResponseMemory lastAccount = ResponseMemory.UNLIMITED;
+
         Kv kv() {
-            return implement(Kv.class, (rpc, request) -> call(member.kv(), rpc, request));
+            return kv(ResponseMemory.UNLIMITED);
+        }
+
+        private Kv kv(ResponseMemory account) {
+            return implement(Kv.class, (rpc, request) -> {
+                if (rpc.getName().equals("within")) {
+                    return kv((ResponseMemory) request[0]);
+                }
+                lastAccount = account;
+                return call(member.kv(), rpc, request);
+            });
         }
 
         Upstream upstream() {

@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -98,6 +99,15 @@ class LeasingTest {
         network.advance(15_000);
         assertThat(finish(read()).kvs().get(0).value().toUtf8()).isEqualTo("new");
         assertThat(read()).isCompleted();
+    }
+
+    @Test
+    void countsAClaimInTheAccountOfItsReader() {
+        ResponseMemory account = new ResponseMemory(new MemoryShare(1 << 20));
+        CompletableFuture<RangeResponse> read = reader.within(account).range(RangeRequest.of(KEY));
+        assertThat(readerLink.lastAccount).isSameAs(account);
+        finish(read);
+        assertThat(network.claims()).hasSize(1);
     }
 
     @Test
