@@ -12,7 +12,7 @@ final class JsonException extends RuntimeException {
     /** Remarks of Jackson for programmers: the location in a redacted source, and the names of its settings. */
     private static final Pattern REMARKS = Pattern.compile(
             "(?s) \\((?:(?:for \\w+ starting|start marker) at \\[Source|not recognized as|consider enabling).*"
-                    + "|: enable `.*|, from `[^`]*`");
+                    + "| \\(internal state: \\d+\\)|: enable `.*|, from `[^`]*`");
 
     JsonException(String message) {
         super(message, null, false, false);

@@ -30,7 +30,7 @@ class JsonValuesTest {
     /** The limit with the default of {@code --max-request-bytes}. */
     private static final int BYTES_MAX = 8 << 20;
 
-    private static final String PARSER_WORDS = "Source|REDACTED|Feature|StreamRead|ALLOW_|`";
+    private static final String PARSER_WORDS = "Source|REDACTED|Feature|StreamRead|ALLOW_|internal|`";
 
     private static JsonValues values(Bytes text, int pieceBytes) {
         return values(text, pieceBytes, new RequestBudget(MemoryBudget.ofJvm()), Runnable::run);
@@ -99,7 +99,7 @@ class JsonValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[1}", "{\"a\":1]", "]", "[1", "{\"a\":[", "NaN", "+1", "/*", "[-Infinity]", "[\036"})
+    @ValueSource(strings = {"[1}", "{\"a\":1]", "]", "\"a", "{\"a\":[", "NaN", "+1", "/*", "[-Infinity]", "[\036"})
     void syntaxErrorsSayNothingOfTheParser(String value) {
         for (String text : List.of(value, "{\"unknown\":" + value, "{\"unknown\":" + value + "}")) {
             Bytes bytes = Bytes.utf8(text);
