@@ -75,13 +75,20 @@ class ProxyOverloadIT {
         Latencies latencies = new Latencies();
         try (Generator generator = new Generator(proxy.port(), groups)) {
             generator.start();
-            while (!groups.stream().allMatch(Group::isProven) || proxy.metric(REFUSALS) < UNREAD_STREAMS) {
-                expect(watchers, put(direct, "small", 100));
+            for (int round = 1;
+                    round <= ROUNDS
+                            || !groups.stream().allMatch(Group::isProven)
+                            || proxy.metric(REFUSALS) < UNREAD_STREAMS;
+                    round++) {
+                long revision = put(direct, "small", 100);
+                if (round % 10 == 0 && round <= ROUNDS) {
+                    watchers.add(new Watcher(proxied, revision));
+                }
+                latencies.add(expect(watchers, revision));
+                if (round == ROUNDS) {
+                    watchers.add(new Watcher(proxied, 0));
+                }
             }
-            watchers.add(new Watcher(proxied, 0));
-            long revision = put(direct, "small", 100);
-            watchers.add(new Watcher(proxied, revision));
-            expect(watchers, revision);
             for (int round = 1; round <= ROUNDS; round++) {
                 int bytes = round % 10 == 0 ? VALUE_BYTES : 10_000;
                 latencies.add(expect(watchers, put(direct, "small", bytes)));
