@@ -40,6 +40,7 @@ final class AtomicFile extends FileBase {
     private static final int CONTENT = SummedBlocks.CONTENT;
     private static final int HEAD = 24;
     private static final int BLOCKS_MAX = 16_384; // 64 MiB; larger changes are synced early
+    private static final int JOURNAL_RUN = 256; // blocks of one write, so that a sync needs no copy of them all
     private static final long MAGIC = 0x51554F_4A524E_3102L;
     private static final long MAGIC_UNSUMMED = 0x51554F_4A524E_3101L;
 
@@ -103,7 +104,7 @@ final class AtomicFile extends FileBase {
         }
         ByteBuffer all = ByteBuffer.allocate((int) length);
         readFully(from, all, 0);
-        if (all.getInt(HEAD - 4) != checksum(all.array(), all.limit())) {
+        if (all.getInt(HEAD - 4) != (int) checksum(all.array(), all.limit()).getValue()) {
             return;
         }
         for (int i = 0; i < count; i++) {
@@ -133,11 +134,11 @@ final class AtomicFile extends FileBase {
         }
     }
 
-    private static int checksum(byte[] journal, int length) {
+    private static CRC32C checksum(byte[] journal, int length) {
         CRC32C sum = new CRC32C();
         sum.update(journal, 0, HEAD - 4);
         sum.update(journal, HEAD, length - HEAD);
-        return (int) sum.getValue();
+        return sum;
     }
 
     private static void readFully(FileChannel from, ByteBuffer target, long at) throws IOException {
@@ -187,12 +188,23 @@ final class AtomicFile extends FileBase {
         }
         written.forEach(SummedBlocks::seal);
         int count = written.size();
-        ByteBuffer all = ByteBuffer.allocate(HEAD + count * (Long.BYTES + BLOCK));
-        all.putLong(MAGIC).putLong(size).putInt(count).putInt(0);
-        written.keySet().forEach(all::putLong);
-        written.values().forEach(all::put);
-        all.putInt(HEAD - 4, checksum(all.array(), all.limit()));
-        writeFully(to, all.flip(), 0);
+        int listBytes = HEAD + count * Long.BYTES;
+        ByteBuffer run = ByteBuffer.allocate(listBytes + Math.min(count, JOURNAL_RUN) * BLOCK);
+        run.putLong(MAGIC).putLong(size).putInt(count).putInt(0);
+        written.keySet().forEach(run::putLong);
+        CRC32C sum = checksum(run.array(), listBytes);
+        written.values().forEach(sum::update);
+        run.putInt(HEAD - 4, (int) sum.getValue());
+        long at = 0;
+        for (byte[] block : written.values()) {
+            if (run.remaining() < BLOCK) {
+                writeFully(to, run.flip(), at);
+                at += run.limit();
+                run.clear();
+            }
+            run.put(block);
+        }
+        writeFully(to, run.flip(), at);
         to.force(true);
         blocks.write(written, size);
         written.clear();
@@ -208,7 +220,7 @@ final class AtomicFile extends FileBase {
         to.truncate(HEAD);
         ByteBuffer head =
                 ByteBuffer.allocate(HEAD).putLong(MAGIC).putLong(size).putInt(0).putInt(0);
-        head.putInt(HEAD - 4, checksum(head.array(), HEAD));
+        head.putInt(HEAD - 4, (int) checksum(head.array(), HEAD).getValue());
         writeFully(to, head.flip(), 0);
     }
 

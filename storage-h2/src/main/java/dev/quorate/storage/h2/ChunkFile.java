@@ -20,8 +20,12 @@ final class ChunkFile extends SingleFileStore {
     private static final int REWRITE_BYTES_MIN = 4 << 20;
     private static final int REWRITE_BYTES_MAX = 64 << 20;
 
-    ChunkFile(int cacheMegabytes) {
-        super(Map.of("cacheSize", cacheMegabytes));
+    /** Most bytes to rewrite in one commit, which holds each of them on the heap several times. */
+    private final int rewriteBytesMax;
+
+    ChunkFile(H2Limits limits) {
+        super(Map.of("cacheSize", limits.cacheMegabytes()));
+        rewriteBytesMax = (int) Math.max(REWRITE_BYTES_MIN, Math.min(REWRITE_BYTES_MAX, limits.unsavedBytesMax()));
         setRetentionTime(0); // the delay protects against reordered writes, which an AtomicFile does not have
     }
 
@@ -43,9 +47,10 @@ final class ChunkFile extends SingleFileStore {
             return;
         }
         store.executeFilestoreOperation(() -> {
-            int bytes = Math.min(REWRITE_BYTES_MAX, Math.max(REWRITE_BYTES_MIN, store.getUnsavedMemory()));
-            while (!rewriteChunks(bytes, SPARSE_PERCENT) && bytes < REWRITE_BYTES_MAX) {
-                bytes *= 2; // MVStore skips a chunk with more live bytes than the limit
+            int bytes = Math.min(rewriteBytesMax, Math.max(REWRITE_BYTES_MIN, store.getUnsavedMemory()));
+            while (!rewriteChunks(bytes, SPARSE_PERCENT) && bytes < rewriteBytesMax) {
+                // MVStore skips a chunk with more live bytes than the limit.
+                bytes = Math.min(rewriteBytesMax, 2 * bytes);
             }
         });
     }

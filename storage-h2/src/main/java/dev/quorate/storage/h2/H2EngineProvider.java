@@ -94,7 +94,7 @@ public final class H2EngineProvider implements StorageEngineProvider {
                     "cannot open the store " + file + (readOnly ? ": it does not exist" : ": it is not writable"),
                     null);
         }
-        ChunkFile chunks = new ChunkFile(limits.cacheMegabytes());
+        ChunkFile chunks = new ChunkFile(limits);
         MVStore store = null;
         try {
             chunks.open(name, readOnly, null);
