@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -36,10 +37,8 @@ final class Group {
         SENT,
         /** A request has a result, which may be a refusal. */
         ENDED,
-        /** A response has delivered data. */
+        /** A response has delivered data, or all have ended because other groups had taken the room. */
         DATA,
-        /** The same, or all requests have ended, because other clients had taken the room. */
-        DATA_OR_REFUSALS,
         /** A request has ended with the expected result, and with the expected size. */
         RESULT,
         /** The same, and each client has a result. */
@@ -152,12 +151,22 @@ final class Group {
                 && switch (proof) {
                     case SENT -> System.nanoTime() - sentNanos > QUIET_NANOS;
                     case ENDED -> ended > 0;
-                    case DATA -> withData > 0;
-                    case DATA_OR_REFUSALS -> withData > 0 || ended == started;
+                    case DATA -> withData > 0 || ended == started;
                     case RESULT -> asExpected > 0;
                     case ALL_RESULTS -> asExpected > 0 && ended >= connections * streams;
                     case REPEATED -> asExpected > 0 && ended >= connections * streams * repetitions;
                 };
+    }
+
+    /** Returns whether there are groups that should get data, and none of them has. */
+    static boolean lackData(List<Group> groups) {
+        List<Group> readers =
+                groups.stream().filter(group -> group.proof == Proof.DATA).toList();
+        return !readers.isEmpty() && readers.stream().noneMatch(Group::hasData);
+    }
+
+    private synchronized boolean hasData() {
+        return withData > 0;
     }
 
     /** Returns the results that are neither right nor a refusal, with their counts. */

@@ -67,9 +67,7 @@ enum Load {
                         .reading(Reading.STOPPED),
                 new Group("slow large range", 10, gatewayRange(Data.LARGE)).reading(Reading.SLOW),
                 new Group("slow range of 4 MB", 50, gatewayRange(Data.HISTORY)).reading(Reading.SLOW),
-                new Group("slow listing of 4 MB", 50, v2Get(Data.V2_DIRECTORY))
-                        .reading(Reading.SLOW)
-                        .proof(Proof.DATA_OR_REFUSALS));
+                new Group("slow listing of 4 MB", 50, v2Get(Data.V2_DIRECTORY)).reading(Reading.SLOW));
     }
 
     private static List<Group> watches(long revision, long next) {

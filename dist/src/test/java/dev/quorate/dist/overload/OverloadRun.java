@@ -159,7 +159,8 @@ final class OverloadRun {
             }
             await(millis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), () -> false);
             generator.finish();
-            BooleanSupplier proven = () -> groups.stream().allMatch(strict ? Group::isProven : Group::hasArrived);
+            BooleanSupplier proven = () -> groups.stream().allMatch(strict ? Group::isProven : Group::hasArrived)
+                    && !(strict && Group.lackData(groups));
             if (!await(PATIENCE_MILLIS, () -> proven.getAsBoolean() && client.hasTriedAll()) && server.poll()) {
                 faults.add(step.name() + ": the load has no proof, or a request of the well-behaved client no answer");
             }
