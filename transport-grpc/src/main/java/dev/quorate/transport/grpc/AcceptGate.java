@@ -11,16 +11,13 @@ import java.util.function.Predicate;
 
 /**
  * Stops a listening socket from accepting while there is no memory for a further connection. New clients then wait in
- * the backlog of the system, in their order. If no room appears for a long time, they are closed at once, so that they
- * try another member. Confined to the event loop of the socket.
+ * the backlog of the system, in their order. Confined to the event loop of the socket.
  */
 final class AcceptGate extends ChannelInboundHandlerAdapter {
     static final int PAUSE_MILLIS = 10;
-    static final int PAUSES_MAX = 1000;
 
     private final Predicate<Channel> reserve;
     private final Queue<Channel> waiting = new ArrayDeque<>();
-    private int pauses; // since the last connection that found room
 
     /** Creates a gate that passes a connection once {@code reserve} has taken its memory. */
     AcceptGate(Predicate<Channel> reserve) {
@@ -38,12 +35,8 @@ final class AcceptGate extends ChannelInboundHandlerAdapter {
     private void admit(ChannelHandlerContext context) {
         while (!waiting.isEmpty()) {
             if (reserve.test(waiting.element())) {
-                pauses = 0;
                 context.fireChannelRead(waiting.remove());
-            } else if (pauses == PAUSES_MAX) {
-                waiting.remove().unsafe().closeForcibly(); // it has no event loop yet
             } else {
-                pauses++;
                 context.channel().config().setAutoRead(false);
                 context.executor().schedule(() -> admit(context), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
@@ -54,7 +47,7 @@ final class AcceptGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        waiting.forEach(connection -> connection.unsafe().closeForcibly());
+        waiting.forEach(connection -> connection.unsafe().closeForcibly()); // it has no event loop yet
         waiting.clear();
         context.fireChannelInactive();
     }

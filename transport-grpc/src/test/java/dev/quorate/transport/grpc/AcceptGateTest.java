@@ -13,11 +13,9 @@ class AcceptGateTest {
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
 
-    private void pause(int times) {
-        for (int i = 0; i < times; i++) {
-            port.advanceTimeBy(AcceptGate.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            port.runScheduledPendingTasks();
-        }
+    private void pause() {
+        port.advanceTimeBy(AcceptGate.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        port.runScheduledPendingTasks();
     }
 
     @Test
@@ -28,31 +26,14 @@ class AcceptGateTest {
         assertThat(port.config().isAutoRead()).isFalse();
 
         room = 1;
-        pause(1);
+        pause();
         assertThat(port.inboundMessages()).containsExactly(first);
         assertThat(port.config().isAutoRead()).isFalse();
 
         room = 1;
-        pause(1);
+        pause();
         assertThat(port.inboundMessages()).containsExactly(first, second);
         assertThat(port.config().isAutoRead()).isTrue();
-    }
-
-    @Test
-    void refusesConnectionsAfterALongWaitUntilThereIsRoomAgain() {
-        port.freezeTime();
-        port.writeInbound(first);
-        pause(AcceptGate.PAUSES_MAX - 1);
-        assertThat(first.isOpen()).isTrue();
-        pause(1);
-        port.writeInbound(second);
-        assertThat(first.isOpen()).isFalse();
-        assertThat(second.isOpen()).isFalse();
-
-        room = 1;
-        EmbeddedChannel third = new EmbeddedChannel();
-        port.writeInbound(third);
-        assertThat(port.inboundMessages()).containsExactly(third);
     }
 
     @Test
