@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param fields objects, lists of texts, and texts by name
  */
 record JsonTree(Map<String, Object> fields) {
-    private static final JsonFactory JSON = new JsonFactory();
+    /** By default, a factory would keep the field names of all requests: thousands, of up to 50,000 characters each. */
+    static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
     private static final int DEPTH_MAX = 10;
 
     /** @throws IOException if the text is not a JSON object, or contains other values than objects, lists and texts */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.v2;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.api.bytes.Bytes;
@@ -42,7 +41,6 @@ final class MembersHandler implements Handler {
     private static final int GONE = 410;
     private static final int UNSUPPORTED_TYPE = 415;
     private static final int UNAVAILABLE = 503;
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final Users users;
     private final Maintenance maintenance;
@@ -204,7 +202,7 @@ final class MembersHandler implements Handler {
     /** Reads the list {@code peerURLs} of an object. */
     private static List<String> parse(Bytes body) throws IOException {
         List<String> urls = new ArrayList<>();
-        try (JsonParser parser = JSON.createParser(body.sharedArray(), body.sharedOffset(), body.length())) {
+        try (JsonParser parser = JsonTree.JSON.createParser(body.sharedArray(), body.sharedOffset(), body.length())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("unexpected end of JSON input");
             }

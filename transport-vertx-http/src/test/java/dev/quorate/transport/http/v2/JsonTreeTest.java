@@ -19,4 +19,14 @@ class JsonTreeTest {
 
         mutations.checkMutationsOf("{\"role\":\"a\\n\",\"Grant\":{\"kv\":{\"read\":[\"/a*\",\"\"],\"write\":null}}}");
     }
+
+    @Test
+    void keepsNoNamesOfEarlierRequests() throws IOException {
+        Bytes body = Bytes.utf8("{\"name\":\"\"}");
+        String earlier = JsonTree.parse(body).fields().keySet().iterator().next();
+        assertThat(JsonTree.parse(body).fields().keySet())
+                .singleElement()
+                .isEqualTo(earlier)
+                .isNotSameAs(earlier);
+    }
 }
