@@ -7,17 +7,26 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Stops a listening socket from accepting while there is no memory for a further connection. New clients then wait in
- * the backlog of the system, in their order. Confined to the event loop of the socket.
+ * Stops a listening socket from accepting while there is no memory for a further connection, or while the event loops
+ * have not caught up with the previous ones. New clients then wait in the backlog of the system, in their order, and
+ * connected clients keep their turns. Confined to the event loop of the socket.
  */
 final class AcceptGate extends ChannelInboundHandlerAdapter {
-    static final int PAUSE_MILLIS = 10;
+    static final int PAUSE_MILLIS = 5;
+
+    /** Connections after which one event loop is asked whether it keeps up. A prime, so that the loops take turns. */
+    static final int BATCH = 31;
+
+    static final int BATCHES_MAX = 4;
 
     private final Predicate<Channel> reserve;
     private final Queue<Channel> waiting = new ArrayDeque<>();
+    private final AtomicInteger pendingBatches = new AtomicInteger();
+    private int batched;
 
     /** Creates a gate that passes a connection once {@code reserve} has taken its memory. */
     AcceptGate(Predicate<Channel> reserve) {
@@ -34,12 +43,18 @@ final class AcceptGate extends ChannelInboundHandlerAdapter {
 
     private void admit(ChannelHandlerContext context) {
         while (!waiting.isEmpty()) {
-            if (reserve.test(waiting.element())) {
-                context.fireChannelRead(waiting.remove());
-            } else {
+            if (pendingBatches.get() == BATCHES_MAX || !reserve.test(waiting.element())) {
                 context.channel().config().setAutoRead(false);
                 context.executor().schedule(() -> admit(context), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
+            }
+            Channel connection = waiting.remove();
+            context.fireChannelRead(connection);
+            if (++batched == BATCH) {
+                batched = 0;
+                pendingBatches.incrementAndGet();
+                // A delayed task runs after the next round of reads, which brings the first requests of the batch.
+                connection.eventLoop().schedule(pendingBatches::decrementAndGet, 1, TimeUnit.NANOSECONDS);
             }
         }
         context.channel().config().setAutoRead(true);

@@ -17,9 +17,12 @@ import io.netty.channel.RecvByteBufAllocator;
 final class PortBuffers extends PooledByteBufAllocator {
     static final PortBuffers INSTANCE = new PortBuffers();
 
-    /** Sizes of reads. They are short, because a connection that has to wait keeps its last one. */
+    /**
+     * Sizes of reads. They are short, because a connection that has to wait keeps its last one, and few in a row, so
+     * that a busy connection does not delay the others.
+     */
     static final RecvByteBufAllocator READS =
-            new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(16);
+            new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(2);
 
     /** Size of the buffers that gRPC requests for messages of at least this size. */
     private static final int PIECE_BYTES = 1 << 20;

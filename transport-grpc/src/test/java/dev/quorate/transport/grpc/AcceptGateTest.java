@@ -42,4 +42,21 @@ class AcceptGateTest {
         port.close();
         assertThat(first.isOpen()).isFalse();
     }
+
+    @Test
+    void waitsForEventLoopsThatLag() {
+        port.freezeTime();
+        room = Integer.MAX_VALUE;
+        int passed = AcceptGate.BATCH * AcceptGate.BATCHES_MAX;
+        for (int i = 0; i <= passed; i++) {
+            port.writeInbound(first);
+        }
+        pause();
+        assertThat(port.inboundMessages()).hasSize(passed);
+
+        first.advanceTimeBy(1, TimeUnit.SECONDS);
+        first.runScheduledPendingTasks();
+        pause();
+        assertThat(port.inboundMessages()).hasSize(passed + 1);
+    }
 }
