@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * that are unfinished may fill a half. So there is always room for short requests that have arrived completely.
  *
  * <p>Clients that stop sending cannot keep the room: an unfinished request is displaced when another one needs its
- * room. The oldest goes first, and a large one only after it has stalled. Short ones go only if there are many: each
- * frees little, and may be a lease renewal that waits behind the previous one.
+ * room. The oldest goes first, and a large one only after it has stalled. Short ones go only if they fill much of the
+ * half: each frees little, and may be a lease renewal that waits behind the previous one, or a request whose rest waits
+ * for a busy event loop.
  */
 @API(status = API.Status.INTERNAL)
 public final class RequestMemory {
@@ -28,8 +29,10 @@ public final class RequestMemory {
     /** Unfinished claims up to this size, which suffices for a frame of HTTP/2, may exceed their half. */
     private static final int FRAME_BYTES = 20 << 10;
 
-    /** Room of the short unfinished claims that are not displaced, at {@link #SHORT_BYTES} for each. */
-    private static final int SPARED_BYTES_MAX = 1 << 20;
+    /** Least size with which a short claim counts when it is spared, which bounds the search for a larger one. */
+    private static final int SPARED_BYTES_MIN = 1 << 10;
+
+    private static final int SPARED_BYTES_MAX = 8 << 20;
 
     /** A large request has stalled if fewer than {@link #MEDIUM_BYTES} have arrived during this many ticks. */
     private static final int STALL_TICKS = 3;
@@ -97,8 +100,8 @@ public final class RequestMemory {
                 continue;
             }
             oldest = oldest == null ? claim : oldest;
-            sparedBytes += SHORT_BYTES;
-            if (claim.bytes > SHORT_BYTES || sparedBytes > Math.min(SPARED_BYTES_MAX, medium.limitBytes / 8)) {
+            sparedBytes += Math.max(SPARED_BYTES_MIN, claim.bytes);
+            if (claim.bytes > SHORT_BYTES || sparedBytes > Math.min(SPARED_BYTES_MAX, medium.limitBytes / 2)) {
                 (claim.bytes > SHORT_BYTES ? claim : oldest).displace();
                 return true;
             }

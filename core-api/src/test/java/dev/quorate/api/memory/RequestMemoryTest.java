@@ -90,6 +90,9 @@ class RequestMemoryTest {
     void displacesShortUnfinishedRequestsOnlyIfThereAreMany() {
         Request renewal = new Request(true);
         assertThat(renewal.grow(150)).isTrue();
+        for (int i = 0; i < 900; i++) {
+            assertThat(new Request(true).grow(2000)).isTrue();
+        }
         for (int i = 0; i < 100; i++) {
             assertThat(new Request(true).grow(100_000)).isTrue();
         }
