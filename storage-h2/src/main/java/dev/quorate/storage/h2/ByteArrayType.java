@@ -25,6 +25,12 @@ final class ByteArrayType extends BasicDataType<byte[]> {
         return OBJECT_BYTES + value.length;
     }
 
+    /** An average of earlier values would hide large ones from the limits of pages, the cache and unsaved memory. */
+    @Override
+    public boolean isMemoryEstimationAllowed() {
+        return false;
+    }
+
     @Override
     public void write(WriteBuffer buffer, byte[] value) {
         buffer.putVarInt(value.length).put(value);
