@@ -19,7 +19,7 @@ final class PortBuffers extends PooledByteBufAllocator {
 
     /**
      * Sizes of reads. They are short, because a connection that has to wait keeps its last one, and few in a row, so
-     * that a busy connection does not delay the others.
+     * that a busy connection does not delay other connections.
      */
     static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(64, 2 << 10, 16 << 10).maxMessagesPerRead(2);
