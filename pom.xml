@@ -34,6 +34,7 @@
     <module>transport-peer</module>
     <module>transport-grpc</module>
     <module>transport-vertx-http</module>
+    <module>client</module>
     <module>ctl</module>
     <module>discovery</module>
     <module>proxy</module>
@@ -134,6 +135,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dist</artifactId><version>${project.version}</version></dependency>

@@ -165,6 +165,7 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
                 new Line(List.of(CONNECT), List.of(API, "dev.quorate.security"), 4),
+                new Line(List.of("dev.quorate.client.channel"), List.of(API), 2),
                 new Line(
                         List.of("dev.quorate.security"),
                         List.of(
