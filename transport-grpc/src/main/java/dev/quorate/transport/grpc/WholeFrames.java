@@ -25,6 +25,9 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
     /** The decoder closes the connection of a header block that is a quarter longer than the limit. */
     private static final int BLOCK_BYTES_MAX = SharedPort.METADATA_BYTES_MAX / 2 * 3;
 
+    /** A rest up to this size counts with the connection, so a preface or a renewal in two packets needs no room. */
+    private static final int OWN_BYTES = 256;
+
     private final RequestMemory memory;
     private @Nullable ByteBuf rest;
     private RequestMemory.@Nullable Claim claim;
@@ -103,7 +106,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
     }
 
     private void count(ChannelHandlerContext context) {
-        if (rest != null && !ended && rest.capacity() > claimedBytes) {
+        if (rest != null && !ended && rest.capacity() > Math.max(OWN_BYTES, claimedBytes)) {
             if (claim == null) {
                 claim = new ConnectionClaim(memory, context.channel());
             }

@@ -8,6 +8,9 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.transport.ListenerSettings;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor.MethodType;
@@ -16,8 +19,10 @@ import io.grpc.stub.ClientCalls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.DataInputStream;
@@ -219,17 +224,18 @@ class InboundMemoryTest {
         AtomicInteger renewals = new AtomicInteger();
         member.when("Leases.keepAlive", arguments -> {
             renewals.incrementAndGet();
-            return disk.copy();
+            return CompletableFuture.completedFuture(new LeaseKeepAliveResponse(new ResponseHeader(1, 1, 1, 1), 0, 0));
         });
         Socket socket = connect();
         send(socket, Http2FrameTypes.HEADERS, END_HEADERS, 1, headers(KEEP_ALIVE));
-        await(() -> connections.usedBytes() > ClientConnections.CONNECTION_BYTES && requests.usedBytes() == 0);
+        send(socket, Http2FrameTypes.DATA, 0, 1, new byte[5]);
+        await(() -> renewals.get() == 1 && requests.usedBytes() == 0);
 
         requests.take(requests.limitBytes());
         try {
             send(socket, Http2FrameTypes.DATA, 0, 1, new byte[5]);
-            await(() -> renewals.get() == 1 || requests.refusals() > 0);
-            assertThat(renewals).hasValue(1);
+            await(() -> renewals.get() == 2 || requests.refusals() > 0);
+            assertThat(renewals).hasValue(2);
         } finally {
             requests.release(requests.limitBytes());
         }
@@ -246,9 +252,24 @@ class InboundMemoryTest {
 
         requests.take(requests.limitBytes());
         Socket second = connect();
-        send(second, Http2FrameTypes.HEADERS, 0, 1, headers(PUT));
-        byte[] unused = second.getInputStream().readAllBytes();
+        try {
+            send(second, Http2FrameTypes.HEADERS, 0, 1, new byte[1000]);
+            byte[] unused = second.getInputStream().readAllBytes();
+        } finally {
+            requests.release(requests.limitBytes());
+        }
+    }
+
+    @Test
+    void keepsAConnectionWhosePrefaceArrivesAloneWhileTheShareForRequestsIsFull() {
+        requests.take(requests.limitBytes());
+        EmbeddedChannel channel = new EmbeddedChannel(new WholeFrames(new RequestMemory(requests)));
+
+        channel.writeInbound(Http2CodecUtil.connectionPrefaceBuf());
+
         requests.release(requests.limitBytes());
+        assertThat(channel.isOpen()).isTrue();
+        channel.finishAndReleaseAll();
     }
 
     private void answer() {
