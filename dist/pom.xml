@@ -14,7 +14,7 @@
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
     <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
     <!-- Main uses the standard streams; the kill tests read the clock to kill at random times -->
-    <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/crash/*KillIT*.class</forbidden.excluded>
+    <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/*/*KillIT*.class</forbidden.excluded>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;

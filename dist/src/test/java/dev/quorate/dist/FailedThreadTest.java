@@ -3,7 +3,7 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
 import dev.quorate.ctl.io.Timer;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

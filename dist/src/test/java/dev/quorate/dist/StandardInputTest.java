@@ -3,7 +3,7 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.quorate.dist.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

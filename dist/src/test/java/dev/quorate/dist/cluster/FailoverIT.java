@@ -4,9 +4,11 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.crash.Rpc;
+import dev.quorate.dist.harness.ClusterProcess;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.wire.etcdserverpb.PutRequest;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;

@@ -3,8 +3,12 @@ package dev.quorate.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.ClusterProcess;
+import dev.quorate.dist.harness.LoopbackNetwork;
+import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.Network;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -4,7 +4,10 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.ClusterProcess;
+import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.TestPrograms;
+import dev.quorate.dist.harness.Transports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -4,8 +4,11 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.ClusterProcess;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.TestPrograms;
+import dev.quorate.dist.harness.Transports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.cluster;
 
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

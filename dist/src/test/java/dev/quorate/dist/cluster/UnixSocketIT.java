@@ -3,9 +3,9 @@ package dev.quorate.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,12 @@ package dev.quorate.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
-import dev.quorate.dist.blackbox.Walkthrough;
+import dev.quorate.dist.harness.ClusterProcess;
+import dev.quorate.dist.harness.LoopbackNetwork;
+import dev.quorate.dist.harness.Network;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.TestPrograms;
+import dev.quorate.dist.harness.Walkthrough;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +39,14 @@ class WalkthroughIT {
 
     @TestFactory
     List<DynamicTest> givesSameOutputAsRealEtcd() throws IOException, InterruptedException {
-        List<String> steps = new ArrayList<>(Walkthrough.steps("cluster.sh"));
-        steps.addAll(comparable("walkthrough.sh"));
+        List<String> steps = new ArrayList<>(Walkthrough.steps("cluster/cluster.sh"));
+        steps.addAll(comparable("v3/walkthrough.sh"));
         return compare(steps);
     }
 
     @TestFactory
     List<DynamicTest> givesSameOutputAsRealEtcdForUsersAndRoles() throws IOException, InterruptedException {
-        return compare(comparable("users.sh"));
+        return compare(comparable("v3/users.sh"));
     }
 
     private static List<String> comparable(String script) throws IOException {

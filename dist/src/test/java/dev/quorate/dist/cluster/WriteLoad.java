@@ -2,7 +2,8 @@
 package dev.quorate.dist.cluster;
 
 import com.google.protobuf.Message;
-import dev.quorate.dist.crash.Rpc;
+import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.Rpc;
 import dev.quorate.wire.etcdserverpb.LeaseGrantRequest;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
-import dev.quorate.dist.Conditions;
+import dev.quorate.dist.harness.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

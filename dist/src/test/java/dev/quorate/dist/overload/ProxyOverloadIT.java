@@ -4,7 +4,7 @@ package dev.quorate.dist.overload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.dist.Conditions;
+import dev.quorate.dist.harness.Conditions;
 import dev.quorate.dist.overload.Group.Proof;
 import dev.quorate.dist.overload.Group.Reading;
 import dev.quorate.wire.etcdserverpb.RangeRequest;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
-import dev.quorate.dist.ControlGroup;
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.ControlGroup;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

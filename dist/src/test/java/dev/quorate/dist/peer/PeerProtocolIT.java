@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallNames;

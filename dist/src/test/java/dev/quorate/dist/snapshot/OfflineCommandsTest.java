@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.dist.offline.CommandLines;
+import dev.quorate.dist.harness.CommandLines;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;

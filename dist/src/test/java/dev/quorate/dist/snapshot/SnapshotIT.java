@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ package dev.quorate.dist.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.crash.Rpc;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
 import dev.quorate.wire.etcdserverpb.RangeRequest;

@@ -3,9 +3,9 @@ package dev.quorate.dist.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.quorate.dist.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package dev.quorate.dist.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

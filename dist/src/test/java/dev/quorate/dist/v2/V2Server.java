@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.v2;
 
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.ServerProcess;
+import dev.quorate.dist.harness.Conditions;
+import dev.quorate.dist.harness.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;

@@ -3,9 +3,9 @@ package dev.quorate.dist.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.ServerProcess;
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerProcess;
+import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;

@@ -3,8 +3,8 @@ package dev.quorate.dist.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.TestPrograms;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,0 +1,6 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/** Tests of the command line. */
+@NullMarked
+package dev.quorate.dist.ctl;
+
+import org.jspecify.annotations.NullMarked;
