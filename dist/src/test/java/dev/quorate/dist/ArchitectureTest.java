@@ -353,6 +353,10 @@ class ArchitectureTest {
                         List.of("dev.quorate.ctl.browse"),
                         List.of(API, FILES, "dev.quorate.ctl..", "com.fasterxml.jackson.core..", "org.snakeyaml.."),
                         8),
+                new Line(
+                        List.of("dev.quorate.ctl.channel"),
+                        List.of(API, CONNECT, "dev.quorate.client.channel", "dev.quorate.security"),
+                        12),
                 new Line(List.of("dev.quorate.ctl.line"), List.of(API, "dev.quorate.ctl..", "picocli.."), 10),
                 new Line(List.of("dev.quorate.ctl.shell"), List.of(API, "dev.quorate.ctl..", "org.jline.."), 2),
                 new Line(

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.client;
+package dev.quorate.ctl.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -8,18 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.mutation.Mutations;
-import dev.quorate.ctl.io.Deadline;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
 import dev.quorate.ctl.io.SystemTimer;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,13 +30,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Gives a connection with one call the frames of a faulty server, on the thread of the test. */
 @Timeout(60)
 class Http2ConnectionTest {
+    private static final Method.Codec<String> UNUSED = new Method.Codec<>(in -> "", (out, text) -> {});
+    private static final Method<?, ?> STREAM =
+            new Method<>("a/B", "", Method.Kind.SERVER_STREAMING, false, UNUSED, UNUSED);
     private static final String HEADERS = frame(1, 4, 1, "\210");
     private static final String MESSAGE = frame(0, 0, 1, "\0\0\0\0\2ab");
     private static final String OK = trailers("0", "");
 
     private static String frame(int type, int flags, int stream, String payload) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Http2Connection.frame(out, type, flags, stream, Mutations.bytes(payload), 0, payload.length());
+        Frames out = new Frames();
+        out.head(type, flags, stream, payload.length()).writeBytes(Mutations.bytes(payload));
         return Mutations.input(out.toByteArray());
     }
 
@@ -43,45 +47,53 @@ class Http2ConnectionTest {
         return frame(1, 5, 1, "\0\13grpc-status\1" + status + "\0\14grpc-message" + (char) message.length() + message);
     }
 
-    private static Socket socket(String received) {
-        InputStream in = new ByteArrayInputStream(Mutations.bytes(received));
-        return new Socket() {
-            @Override
-            public InputStream getInputStream() {
-                return in;
-            }
-
-            @Override
-            public OutputStream getOutputStream() {
-                return OutputStream.nullOutputStream();
-            }
-        };
-    }
-
     /** Returns the messages of the call. Throws its status, or an {@link IOException} if the connection has failed. */
     private static List<String> call(String frames) throws IOException {
-        ClientSettings settings = new ClientSettings(
-                List.of(),
-                ClientSettings.Certificates.NONE,
-                ClientSettings.Credentials.NONE,
-                0,
-                0,
-                0,
-                ClientSettings.Sizes.DEFAULT);
-        Socket socket = socket(frames);
-        GrpcStream stream;
-        try (Http2Connection connection = new Http2Connection(socket, Endpoint.parse("a:1"), false, settings)) {
-            stream = connection.start("a/B", Map.of(), Bytes.EMPTY);
-            while (socket.getInputStream().available() > 0) {
-                connection.readFrame();
-            }
+        ChannelFactory settings = new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1, Integer.MAX_VALUE);
+        Http2Channel channel = new Http2Channel(settings, Endpoint.parse("a:1"), null, 1);
+        Http2Connection connection = new Http2Connection(channel);
+        Results results = new Results();
+        Http2Call call =
+                new Http2Call(channel, STREAM, new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED), results);
+        results.next = call::next;
+        InputStream in = new ByteArrayInputStream(Mutations.bytes(frame(4, 0, 0, "") + frames));
+        FrameReader reader = new FrameReader(in);
+        connection.receive(reader);
+        synchronized (channel) {
+            connection.add(call);
+            call.enqueue(Bytes.EMPTY);
         }
-        List<String> messages = new ArrayList<>();
-        Deadline never = Deadline.none(new SystemTimer());
-        for (Bytes next = stream.receive(never); next != null; next = stream.receive(never)) {
-            messages.add(Mutations.input(next));
+        connection.nextFrames();
+        while (in.available() > 0) {
+            connection.receive(reader);
         }
-        return messages;
+        synchronized (channel) {
+            connection.fail(new EtcdException(StatusCode.UNAVAILABLE, "EOF"));
+        }
+        call.run();
+        assertThat(results.ends).hasSize(1);
+        EtcdException failure = results.ends.get(0);
+        if (failure != null) {
+            throw failure;
+        }
+        return results.messages;
+    }
+
+    private static final class Results implements Channel.Listener {
+        final List<String> messages = new ArrayList<>();
+        final List<@Nullable EtcdException> ends = new ArrayList<>();
+        Runnable next = () -> {};
+
+        @Override
+        public void onResponse(Bytes response) {
+            messages.add(Mutations.input(response));
+            next.run();
+        }
+
+        @Override
+        public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+            ends.add(failure);
+        }
     }
 
     private final Mutations mutations = new Mutations(IOException.class, frames -> {

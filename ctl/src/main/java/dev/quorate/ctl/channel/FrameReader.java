@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.channel;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/** Reads the frames of a server, and checks their lengths. */
+final class FrameReader {
+    private static final int PADDED = 8;
+    private static final int PRIORITY = 0x20;
+    private static final int HEADER_BLOCK_MAX = 1 << 20;
+
+    private final DataInputStream in;
+
+    // The last frame. Its payload has no padding, and its length has.
+    int type;
+    int flags;
+    int stream;
+    int length;
+    ByteBuffer payload = ByteBuffer.allocate(0);
+    Map<String, String> headers = Map.of();
+
+    FrameReader(InputStream in) {
+        this.in = new DataInputStream(in);
+    }
+
+    /** Reads a frame. Headers are joined with their continuations. */
+    void next() throws IOException {
+        read();
+        if (type == Frames.HEADERS) {
+            int firstFlags = flags;
+            int firstStream = stream;
+            ByteArrayOutputStream block = new ByteArrayOutputStream(length);
+            append(block);
+            while ((flags & Frames.END_HEADERS) == 0) {
+                read();
+                if (type != Frames.CONTINUATION || stream != firstStream || block.size() + length > HEADER_BLOCK_MAX) {
+                    throw new IOException("headers are malformed or too large");
+                }
+                append(block);
+            }
+            headers = Hpack.decode(block.toByteArray());
+            type = Frames.HEADERS;
+            flags = firstFlags;
+        }
+    }
+
+    private void append(ByteArrayOutputStream block) {
+        block.write(payload.array(), payload.arrayOffset() + payload.position(), payload.remaining());
+    }
+
+    private void read() throws IOException {
+        int first = in.readInt();
+        length = first >>> 8;
+        type = first & 0xFF;
+        flags = in.readUnsignedByte();
+        stream = in.readInt() & Integer.MAX_VALUE;
+        if (length > Frames.LENGTH_MAX) {
+            throw new IOException("frame of " + length + " bytes is too large");
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        boolean padded = type <= Frames.HEADERS && (flags & PADDED) != 0;
+        int start = (padded ? 1 : 0) + (type == Frames.HEADERS && (flags & PRIORITY) != 0 ? 5 : 0);
+        int content = length - start - (padded && length > 0 ? bytes[0] & 0xFF : 0);
+        int fixed = switch (type) {
+            case Frames.RST_STREAM, Frames.WINDOW_UPDATE -> 4;
+            case Frames.PING, Frames.GOAWAY -> 8;
+            default -> 0;
+        };
+        if (content < fixed) {
+            throw new IOException("frame of type " + type + " is too short: " + length + " bytes");
+        }
+        payload = ByteBuffer.wrap(bytes, start, content);
+    }
+}
