@@ -15,5 +15,21 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
+    <!-- The exclusions are empty jars, and annotations that nothing reads at run time. -->
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId>
+      <exclusions>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>runtime</scope>
+      <exclusions>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
+        <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
+        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -4,6 +4,7 @@ package dev.quorate.discovery;
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.DiscoverySettings;
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.client.dns.SrvLookup;
 import dev.quorate.ctl.io.SystemTimer;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +32,6 @@ public final class NetworkDiscovery implements ClusterDiscovery {
 
     @Override
     public List<ServiceEndpoint> clientEndpoints(String domain, String service) throws IOException {
-        return ClientRecords.endpoints(domain, service);
+        return SrvLookup.ofPlatform().clientEndpoints(domain, service);
     }
 }

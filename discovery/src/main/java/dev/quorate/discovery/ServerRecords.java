@@ -3,7 +3,7 @@ package dev.quorate.discovery;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.ctl.client.SrvLookup;
+import dev.quorate.client.dns.SrvLookup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -29,8 +29,7 @@ record ServerRecords(String domain, String service, String name) {
         List<String> members = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (String scheme : List.of("https", "http")) {
-            String suffix = (scheme.equals("https") ? "-ssl" : "") + (service.isEmpty() ? "" : "-" + service);
-            String names = "_etcd-server" + suffix;
+            String names = SrvLookup.service("server", scheme, service);
             try {
                 members.addAll(members(scheme, names, peerUrls));
             } catch (IOException e) {

@@ -166,6 +166,8 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
                 new Line(List.of(CONNECT), List.of(API, "dev.quorate.security"), 4),
                 new Line(List.of("dev.quorate.client.channel"), List.of(API), 2),
+                new Line(List.of("dev.quorate.client.dns"), List.of(API, "javax.naming.."), 1),
+                new Line(List.of("dev.quorate.client.grpc"), List.of(API, "dev.quorate.client.channel", "io.grpc"), 4),
                 new Line(
                         List.of("dev.quorate.security"),
                         List.of(
@@ -281,6 +283,7 @@ class ArchitectureTest {
                                 CONNECT,
                                 "dev.quorate.ctl.client",
                                 "dev.quorate.ctl.io",
+                                "dev.quorate.client..",
                                 "com.fasterxml.jackson.."),
                         6),
                 new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, SOCKET, "io.netty.."), 5),
@@ -346,7 +349,7 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.shell",
                                 "dev.quorate.ctl.v2",
                                 "dev.quorate.security",
-                                "javax.naming..",
+                                "dev.quorate.client.dns",
                                 "org.jline.utils"),
                         80),
                 new Line(

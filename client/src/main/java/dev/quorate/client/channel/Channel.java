@@ -51,6 +51,9 @@ public interface Channel extends AutoCloseable {
 
     /** Receives the results of a call, one at a time and maybe before {@link #start} returns. Must not block. */
     interface Listener {
+        /** Learns of a further part of the next response of a stream, if the channel can measure that. */
+        default void onArriving(long bytes) {}
+
         /** Receives a response. */
         void onResponse(Bytes response);
 

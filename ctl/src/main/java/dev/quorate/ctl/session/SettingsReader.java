@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.dns.SrvLookup;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.ClientSettings.Certificates;
 import dev.quorate.ctl.client.ClientSettings.Credentials;
@@ -8,6 +11,9 @@ import dev.quorate.ctl.client.ClientSettings.Sizes;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.text.Quoted;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Turns global flags into settings of the client. */
@@ -19,7 +25,7 @@ final class SettingsReader {
         boolean insecureDiscovery = arguments.bool("insecure-discovery");
         List<String> endpoints = domain.isEmpty()
                 ? List.of()
-                : SrvRecords.endpoints(domain, arguments.text("discovery-srv-name"), insecureDiscovery, console);
+                : discover(domain, arguments.text("discovery-srv-name"), insecureDiscovery, console);
         ClientSettings settings = new ClientSettings(
                 endpoints.isEmpty() ? arguments.texts("endpoints") : endpoints,
                 new Certificates(
@@ -38,6 +44,22 @@ final class SettingsReader {
             printSettings(arguments, console);
         }
         return settings;
+    }
+
+    private static List<String> discover(String domain, String suffix, boolean insecure, Console console) {
+        List<String> endpoints = new ArrayList<>();
+        try {
+            for (ServiceEndpoint found : SrvLookup.ofPlatform().clientEndpoints(domain, suffix)) {
+                if (insecure || found.scheme().equals("https")) {
+                    endpoints.add(found.url());
+                } else {
+                    console.err().println("ignoring discovered insecure endpoint " + Quoted.of(found.url()));
+                }
+            }
+        } catch (IOException e) {
+            throw new ExitException(ExitException.FAILED, FailureText.of(e));
+        }
+        return endpoints;
     }
 
     private static String file(Arguments arguments, String flag) {

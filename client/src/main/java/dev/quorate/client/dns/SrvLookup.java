@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.client;
+package dev.quorate.client.dns;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
 /**
  * Look-up of SRV records with the search list of the resolver, which JNDI ignores. Immutable.
  *
- * <p>Source: {@code resolv.conf(5)}.
+ * <p>Source: {@code resolv.conf(5)}; etcd v3.7.1, {@code client/pkg/srv/srv.go}.
  */
 @API(status = API.Status.INTERNAL)
 public final class SrvLookup {
@@ -64,6 +64,37 @@ public final class SrvLookup {
         } catch (IOException e) {
             return new SrvLookup("", servers); // not every platform has the file
         }
+    }
+
+    /**
+     * Returns the name of a service of etcd, such as {@code _etcd-client-ssl}.
+     *
+     * @param role {@code client} or {@code server}
+     * @param suffix distinguishes the clusters of a domain; empty for none
+     */
+    public static String service(String role, String scheme, String suffix) {
+        return "_etcd-" + role + (scheme.equals("https") ? "-ssl" : "") + (suffix.isEmpty() ? "" : "-" + suffix);
+    }
+
+    /**
+     * Returns the endpoints for clients of a domain, those with TLS first.
+     *
+     * @throws IOException if there is none
+     */
+    public List<ServiceEndpoint> clientEndpoints(String domain, String suffix) throws IOException {
+        List<ServiceEndpoint> endpoints = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (String scheme : List.of("https", "http")) {
+            try {
+                endpoints.addAll(endpoints(service("client", scheme, suffix) + "._tcp." + domain, scheme));
+            } catch (IOException e) {
+                problems.add(e.getMessage());
+            }
+        }
+        if (endpoints.isEmpty()) {
+            throw new IOException("dns lookup errors: " + String.join(" and ", problems));
+        }
+        return endpoints;
     }
 
     /**

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.Method;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel of grpc-java that serves for one connection. If it connected again itself, it would wait for up to two
+ * minutes between attempts, hide their results, and wait without end for a silent server. Thread-safe.
+ */
+final class Connection {
+    private final ManagedChannel channel;
+    private final CompletableFuture<Void> established = new CompletableFuture<>();
+    private volatile @Nullable EtcdException abortion;
+
+    Connection(ManagedChannel channel) {
+        this.channel = channel;
+    }
+
+    void open(Duration timeout) {
+        if (!timeout.isZero()) {
+            established().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ready, failure) -> {
+                if (failure instanceof TimeoutException) {
+                    fail(new EtcdException(StatusCode.UNAVAILABLE, "connection error: i/o timeout"));
+                }
+            });
+        }
+        follow(channel.getState(true));
+    }
+
+    private void follow(ConnectivityState state) {
+        if (state == ConnectivityState.READY) {
+            established.complete(null);
+        } else if (established.isDone()) {
+            channel.shutdown(); // calls that a GOAWAY lets finish go on
+            return;
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            askForCause();
+            return;
+        }
+        channel.notifyWhenStateChanged(state, () -> {
+            ConnectivityState next = channel.getState(false);
+            if (state == ConnectivityState.CONNECTING && next == ConnectivityState.IDLE) {
+                established.complete(null); // and already lost again
+            }
+            follow(next);
+        });
+    }
+
+    /** Only the status of a call has the cause. This call fails without reaching the network. */
+    private void askForCause() {
+        ClientCall<Bytes, Bytes> call = newCall("grpc.health.v1.Health/Check", Method.Kind.UNARY, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        fail(new EtcdException(StatusCode.UNAVAILABLE, GrpcCall.textOf(status)));
+                    }
+                },
+                new Metadata());
+        call.halfClose();
+    }
+
+    private void fail(EtcdException cause) {
+        if (!established.isDone()) {
+            abort(cause);
+        }
+    }
+
+    /** Ends the connection and its calls. */
+    void abort(EtcdException cause) {
+        if (abortion == null) {
+            abortion = cause;
+        }
+        channel.shutdownNow();
+        established.completeExceptionally(cause);
+    }
+
+    /** Returns why the connection was aborted, if it was. */
+    @Nullable
+    EtcdException abortion() {
+        return abortion;
+    }
+
+    CompletableFuture<Void> established() {
+        CompletableFuture<Void> copy = new CompletableFuture<>(); // copy() would wrap the failure
+        established.whenComplete((ready, failure) -> {
+            if (failure == null) {
+                copy.complete(null);
+            } else {
+                copy.completeExceptionally(failure);
+            }
+        });
+        return copy;
+    }
+
+    boolean isReady() {
+        return !channel.isShutdown() && channel.getState(false) == ConnectivityState.READY;
+    }
+
+    /** Returns whether it is ready or may still become so. */
+    boolean isUsable() {
+        return established.isDone() ? isReady() : channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE;
+    }
+
+    boolean isTerminated() {
+        return channel.isTerminated();
+    }
+
+    /** Creates a call that does not end with the gRPC call that the thread may be serving. */
+    ClientCall<Bytes, Bytes> newCall(String name, Method.Kind kind, CallOptions options) {
+        MethodDescriptor<Bytes, Bytes> descriptor = MethodDescriptor.newBuilder(
+                        MessageBytes.INSTANCE, MessageBytes.INSTANCE)
+                .setFullMethodName(name)
+                .setType(MethodDescriptor.MethodType.valueOf(kind.name()))
+                .build();
+        Context before = Context.ROOT.attach();
+        try {
+            return channel.newCall(descriptor, options);
+        } finally {
+            Context.ROOT.detach(before);
+        }
+    }
+}

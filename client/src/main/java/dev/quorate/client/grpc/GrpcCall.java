@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import io.grpc.Attributes;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One call through grpc-java. Thread-safe. */
+final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call {
+    /**
+     * Texts with which grpc-java ends a stream that the server has refused (RFC 9113, 8.7). Its API has no other sign
+     * of that. With a text that is missing here, the outcome counts as unknown, which is safe.
+     */
+    private static final Pattern REFUSED = Pattern.compile(
+            "RST_STREAM closed stream\\. HTTP/2 error code: REFUSED_STREAM|(Abrupt )?GOAWAY closed \\w+ stream");
+
+    /** The same for a stream that came too late for its connection. */
+    private static final Pattern TOO_LATE =
+            Pattern.compile("GOAWAY shut down transport|Stream IDs have been exhausted");
+
+    private final Method<?, ?> method;
+    private final CallOptions options;
+    private final int sendBytesMax;
+    private final Channel.Listener listener;
+    private final Queue<Consumer<ClientCall<Bytes, Bytes>>> steps = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger stepCount = new AtomicInteger(1); // the first step is the start
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable ClientCall<Bytes, Bytes> call;
+    private volatile @Nullable EtcdException ownFailure; // why this side has ended the call
+    private volatile boolean hasStream;
+    private volatile boolean headersSent;
+    private volatile boolean answered;
+    private boolean responded; // confined to the listener's methods
+
+    GrpcCall(Method<?, ?> method, CallOptions options, int sendBytesMax, Channel.Listener listener) {
+        this.method = method;
+        this.options = options;
+        this.sendBytesMax = sendBytesMax;
+        this.listener = listener;
+    }
+
+    /** Ends the call instead of starting it. */
+    void refuse(EtcdException failure) {
+        ownFailure = failure;
+        listener.onEnd(failure, true);
+    }
+
+    void start(Connection on, Bytes request) {
+        if (request.length() > sendBytesMax) {
+            refuse(tooLarge(request));
+            return;
+        }
+        Metadata headers = new Metadata();
+        options.metadata()
+                .forEach((name, value) -> headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        io.grpc.CallOptions traced = io.grpc.CallOptions.DEFAULT.withStreamTracerFactory(new Tracing());
+        ClientCall<Bytes, Bytes> started = on.newCall(
+                method.name(),
+                method.kind(),
+                options.timeoutNanos() == 0
+                        ? traced
+                        : traced.withDeadlineAfter(options.timeoutNanos(), TimeUnit.NANOSECONDS));
+        connection = on;
+        call = started;
+        started.start(this, headers);
+        started.request(isUnary() ? 2 : 1); // a second response would otherwise hold back the end
+        started.sendMessage(request);
+        if (method.kind() != Method.Kind.BIDI_STREAMING) {
+            started.halfClose();
+        }
+        runFurtherSteps();
+    }
+
+    private boolean isUnary() {
+        return method.kind() == Method.Kind.UNARY;
+    }
+
+    private EtcdException tooLarge(Bytes request) {
+        return new EtcdException(
+                StatusCode.RESOURCE_EXHAUSTED,
+                "trying to send message larger than max (" + request.length() + " vs. " + sendBytesMax + ")");
+    }
+
+    @Override
+    public void send(Bytes request) {
+        if (request.length() > sendBytesMax) {
+            end(tooLarge(request));
+        } else {
+            step(started -> started.sendMessage(request));
+        }
+    }
+
+    @Override
+    public void next() {
+        step(started -> started.request(1));
+    }
+
+    @Override
+    public void cancel() {
+        end(EtcdError.CONTEXT_CANCELED.exception());
+    }
+
+    private void end(EtcdException failure) {
+        step(started -> {
+            ownFailure = failure;
+            started.cancel(failure.getMessage(), null);
+        });
+    }
+
+    /** Uses the call, which is not thread-safe. A lock could deadlock, since gRPC may call the listener meanwhile. */
+    private void step(Consumer<ClientCall<Bytes, Bytes>> step) {
+        if (ownFailure == null) {
+            steps.add(step);
+            if (stepCount.getAndIncrement() == 0) {
+                runStep();
+                runFurtherSteps();
+            }
+        }
+    }
+
+    private void runFurtherSteps() {
+        while (stepCount.decrementAndGet() > 0) {
+            runStep();
+        }
+    }
+
+    private void runStep() {
+        Consumer<ClientCall<Bytes, Bytes>> step = steps.remove();
+        if (ownFailure == null) {
+            step.accept(Objects.requireNonNull(call));
+        }
+    }
+
+    @Override
+    public void onMessage(Bytes response) {
+        if (responded && isUnary()) {
+            end(new EtcdException(StatusCode.INTERNAL, "the server has sent more than one response"));
+        } else if (ownFailure == null) {
+            responded = true;
+            listener.onResponse(response);
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        String text = textOf(status);
+        boolean refused = !answered
+                && (REFUSED.matcher(text).lookingAt()
+                        || (!headersSent && TOO_LATE.matcher(text).lookingAt()));
+        EtcdException failure = ownFailure;
+        if (failure == null && !status.isOk()) {
+            failure = refused ? new EtcdException(StatusCode.UNAVAILABLE, text) : failureOf(status);
+        }
+        listener.onEnd(failure, refused || !hasStream);
+    }
+
+    private EtcdException failureOf(Status status) {
+        EtcdException abortion = Objects.requireNonNull(connection).abortion();
+        if (abortion != null && status.getCode() == Status.Code.UNAVAILABLE) {
+            return abortion;
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && options.timeoutNanos() != 0) {
+            return EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception();
+        }
+        // grpc-java reports some broken connections as UNKNOWN. The status of a server never has a cause.
+        boolean broken = status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof IOException;
+        return new EtcdException(
+                broken
+                        ? StatusCode.UNAVAILABLE
+                        : StatusCode.values()[status.getCode().value()],
+                textOf(status));
+    }
+
+    static String textOf(Status status) {
+        String text = Objects.requireNonNullElse(status.getDescription(), "");
+        Throwable cause = status.getCause();
+        return cause == null ? text : (text.isEmpty() ? "" : text + ": ") + FailureText.of(cause);
+    }
+
+    /** Counts the only response of a call while it arrives, and fails the call when the account has no room. */
+    private void arrived(long bytes) {
+        if (!isUnary()) {
+            listener.onArriving(bytes);
+        } else if (!options.memory().tryUse(bytes)) {
+            end(
+                    method.idempotent()
+                            ? EtcdError.REQUEST_TOO_MANY_REQUESTS.exception()
+                            : ResponseMemory.droppedFailure());
+        }
+    }
+
+    private final class Tracing extends ClientStreamTracer.Factory {
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            if (!method.idempotent()) {
+                options.memory().require();
+            }
+            return new ClientStreamTracer() {
+                @Override
+                public void streamCreated(Attributes transport, Metadata sent) {
+                    hasStream = true;
+                }
+
+                @Override
+                public void outboundHeaders() {
+                    headersSent = true;
+                }
+
+                @Override
+                public void inboundHeaders() {
+                    answered = true;
+                }
+
+                @Override
+                public void inboundTrailers(Metadata trailers) {
+                    answered = true;
+                }
+
+                @Override
+                public void inboundWireSize(long bytes) {
+                    arrived(bytes);
+                }
+            };
+        }
+    }
+}

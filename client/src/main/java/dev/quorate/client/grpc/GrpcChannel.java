@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.TlsChannelCredentials;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/** Calls to one endpoint through grpc-java. Listeners run on the threads of the transport. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class GrpcChannel implements Channel {
+    private static final int METADATA_BYTES_MAX = 1 << 20;
+
+    /** Source of builders with a transport and its TLS. */
+    public interface Transport {
+        /** Returns a new builder for a target in gRPC's syntax. The channel sets keep-alive, limits and executor. */
+        ManagedChannelBuilder<?> builder(String target, boolean tls);
+    }
+
+    private final String target;
+    private final boolean tls;
+    private final GrpcSettings settings;
+    private final Transport transport;
+    private final List<Connection> connections = new ArrayList<>(); // with those that drain; guarded by this
+    private volatile @Nullable Connection current; // changed under the lock
+    private boolean closed; // guarded by this
+
+    /**
+     * Creates a channel on the transport that grpc-java finds. It connects on first use.
+     *
+     * @param endpoint {@code host:port}, also after {@code http://} or {@code https://}, or {@code unix://path}
+     * @throws IllegalArgumentException if the endpoint is malformed
+     */
+    public GrpcChannel(String endpoint, GrpcSettings settings) {
+        this(endpoint, settings, (target, tls) -> defaultBuilder(target, tls, settings));
+    }
+
+    /** Creates a channel on a transport of the caller. */
+    public GrpcChannel(String endpoint, GrpcSettings settings, Transport transport) {
+        this.target = targetOf(endpoint);
+        this.tls = endpoint.matches("(https|unixs):.*")
+                || !(endpoint.startsWith("http://")
+                        || (settings.keys().isEmpty() && settings.trust().isEmpty()));
+        this.settings = settings;
+        this.transport = transport;
+    }
+
+    private static String targetOf(String endpoint) {
+        if (endpoint.matches("unixs?:.+")) {
+            return "unix://"
+                    + Path.of(endpoint.replaceFirst("^unixs?:(//)?", ""))
+                            .toUri()
+                            .getRawPath();
+        }
+        String address = endpoint.replaceFirst("^https?://([^/]*).*", "$1").replaceFirst("^:", "localhost:");
+        String port = address.replaceFirst("^(\\[[\\w:.%]+]|[\\w.-]+):([0-9]{1,5})$", "$2");
+        if (port.equals(address) || Integer.parseInt(port) == 0 || Integer.parseInt(port) > 0xFFFF) {
+            throw new IllegalArgumentException("endpoint " + endpoint + " is not of the form [http[s]://]host:port");
+        }
+        return "dns:///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
+    }
+
+    private static ManagedChannelBuilder<?> defaultBuilder(String target, boolean tls, GrpcSettings settings) {
+        if (!tls) {
+            return Grpc.newChannelBuilder(target, InsecureChannelCredentials.create());
+        }
+        TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
+        if (!settings.keys().isEmpty()) {
+            credentials.keyManager(settings.keys().toArray(KeyManager[]::new));
+        }
+        if (!settings.trust().isEmpty()) {
+            credentials.trustManager(settings.trust().toArray(TrustManager[]::new));
+        }
+        return Grpc.newChannelBuilder(target, credentials.build());
+    }
+
+    @Override
+    public boolean isConnected() {
+        Connection known = current;
+        return known != null && known.isReady();
+    }
+
+    @Override
+    public CompletableFuture<Void> connect() {
+        try {
+            return connection().established();
+        } catch (EtcdException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public Call start(Method<?, ?> method, CallOptions options, Bytes request, Listener listener) {
+        GrpcCall call = new GrpcCall(method, options, settings.sendBytesMax(), listener);
+        Connection connection;
+        try {
+            connection = connection();
+        } catch (EtcdException e) {
+            call.refuse(e);
+            return call;
+        }
+        call.start(connection, request);
+        return call;
+    }
+
+    private Connection connection() {
+        Connection known = current;
+        if (known != null && known.isUsable()) {
+            return known;
+        }
+        Connection fresh;
+        synchronized (this) {
+            if (closed) {
+                throw closing();
+            }
+            known = current;
+            if (known != null && known.isUsable()) {
+                return known;
+            }
+            fresh = new Connection(build());
+            connections.removeIf(Connection::isTerminated);
+            connections.add(fresh);
+            current = fresh;
+        }
+        fresh.open(settings.connectTimeout());
+        return fresh;
+    }
+
+    private ManagedChannel build() {
+        try {
+            ManagedChannelBuilder<?> builder = transport
+                    .builder(target, tls)
+                    .directExecutor()
+                    .disableRetry()
+                    .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                    .maxInboundMessageSize(settings.receiveBytesMax());
+            GrpcSettings.Pings pings = settings.pings();
+            if (!pings.after().isZero()) {
+                builder.keepAliveTime(pings.after().toNanos(), TimeUnit.NANOSECONDS)
+                        .keepAliveWithoutCalls(pings.withoutCalls());
+                if (!pings.timeout().isZero()) {
+                    builder.keepAliveTimeout(pings.timeout().toNanos(), TimeUnit.NANOSECONDS);
+                }
+            }
+            return builder.build();
+        } catch (RuntimeException e) { // no transport is on the class path, or it cannot serve the endpoint
+            throw new EtcdException(StatusCode.UNAVAILABLE, FailureText.of(e));
+        }
+    }
+
+    private static EtcdException closing() {
+        return new EtcdException(StatusCode.CANCELED, "grpc: the client connection is closing");
+    }
+
+    @Override
+    public void close() {
+        List<Connection> open;
+        synchronized (this) {
+            closed = true;
+            current = null;
+            open = List.copyOf(connections);
+            connections.clear();
+        }
+        open.forEach(connection -> connection.abort(closing()));
+    }
+}

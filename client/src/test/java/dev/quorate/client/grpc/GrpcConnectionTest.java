@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.error.EtcdException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Endpoints and attempts to connect. */
+@Timeout(60)
+class GrpcConnectionTest {
+    @ParameterizedTest
+    @CsvSource({
+        "a.example:1, dns:///a.example:1 false",
+        ":1, dns:///localhost:1 false",
+        "http://[::1]:1/path, dns:///%5B::1%5D:1 false",
+        "https://a:1, dns:///a:1 true",
+        "unixs:///a/b, unix:///a/b true"
+    })
+    void givesTheTransportTargetAndSecurity(String endpoint, String expected) {
+        try (GrpcChannel channel = new GrpcChannel(endpoint, GrpcSettings.DEFAULTS, (target, tls) -> {
+            throw new IllegalStateException(target + " " + tls);
+        })) {
+            assertThatThrownBy(channel.connect()::get).cause().hasMessage(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a", "2379", "a:0", "a:65536", "a:b", "ftp://a:1", "http://a", "[::1]", "a b:1"})
+    void refusesAMalformedEndpoint(String endpoint) {
+        assertThatIllegalArgumentException().isThrownBy(() -> new GrpcChannel(endpoint, GrpcSettings.DEFAULTS));
+    }
+
+    @Test
+    void namesTheCauseOfEachFailedAttempt() throws IOException {
+        try (Socket bound = new Socket()) {
+            bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            try (GrpcChannel channel = new GrpcChannel("127.0.0.1:" + bound.getLocalPort(), GrpcSettings.DEFAULTS)) {
+                for (int attempt = 0; attempt < 3; attempt++) {
+                    assertThatThrownBy(channel.connect()::get)
+                            .cause()
+                            .isInstanceOf(EtcdException.class)
+                            .hasMessageContaining("refused");
+                }
+            }
+        }
+    }
+
+    @Test
+    void givesUpOnASilentServer() throws IOException {
+        GrpcSettings hasty =
+                new GrpcSettings(List.of(), List.of(), Duration.ofMillis(50), GrpcSettings.DEFAULTS.pings(), 100, 100);
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                GrpcChannel channel = new GrpcChannel("127.0.0.1:" + silent.getLocalPort(), hasty)) {
+            assertThatThrownBy(channel.connect()::get).cause().hasMessageContaining("timeout");
+            assertThat(channel.isConnected()).isFalse();
+        }
+    }
+}
