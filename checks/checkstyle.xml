@@ -48,5 +48,10 @@
 
     <module name="MissingJavadocType"><property name="scope" value="protected"/></module>
     <module name="MissingJavadocMethod"><property name="scope" value="protected"/></module>
+    <!-- An INTERNAL type is public only for our other packages. Its methods need a comment only where it adds to the signature. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="MissingJavadocMethod"/>
+      <property name="query" value="/COMPILATION_UNIT/*[MODIFIERS/ANNOTATION//IDENT[@text='INTERNAL']]//*"/>
+    </module>
   </module>
 </module>

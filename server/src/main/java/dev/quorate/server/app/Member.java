@@ -19,10 +19,34 @@ import dev.quorate.raft.spi.NoPeers;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.schema.Command;
-import dev.quorate.schema.CommandTarget;
 import dev.quorate.schema.HashRecord;
+import dev.quorate.server.apply.Applier;
+import dev.quorate.server.apply.BlockingWatchHistory;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.apply.MembershipApplier;
+import dev.quorate.server.apply.SnapshotTransfer;
+import dev.quorate.server.apply.WatchDispatcher;
 import dev.quorate.server.audit.AuditLog;
 import dev.quorate.server.audit.AuditedServices;
+import dev.quorate.server.replication.AppliedWaits;
+import dev.quorate.server.replication.ApplyCatchUp;
+import dev.quorate.server.replication.Connections;
+import dev.quorate.server.replication.LeaderTracker;
+import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.Proposals;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.replication.RequestIds;
+import dev.quorate.server.replication.TimeoutCauses;
+import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Headers;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.StalledWorkers;
+import dev.quorate.server.runtime.Stopwatch;
+import dev.quorate.server.service.LeaseRevoker;
+import dev.quorate.server.service.PeerCallHandlers;
+import dev.quorate.server.service.ServiceSet;
+import dev.quorate.server.service.VersionMonitor;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import dev.quorate.watch.WatchHistory;
@@ -123,7 +147,7 @@ public final class Member {
         applier = new Applier(
                 state.engine(),
                 state.store().writer(),
-                commandTarget(),
+                state.commandTarget(headers, environment, this::activateNoSpace),
                 members,
                 new Applier.ApplyListeners(
                         waits,
@@ -138,19 +162,6 @@ public final class Member {
                         "etcd_disk_backend_commit_duration_seconds",
                         "The latency distributions of commit called by backend.",
                         Metrics.exponentialBuckets(0.001, 2, 14)));
-    }
-
-    private CommandTarget commandTarget() {
-        KeyStoreSupport support = state.support();
-        CommandTarget changes = new StateApplier(state, headers, environment.clock());
-        CommandTarget counted = new CountingApplier(
-                changes,
-                support.counts(),
-                environment.clock(),
-                environment.metrics(),
-                support.times().slow());
-        CommandTarget permitted = new AuthApplier(counted, state.auth(), new RequestRules(state.lessor()));
-        return new PolicyApplier(permitted, state.alarms(), support.quota(), this::activateNoSpace);
     }
 
     private void onInstalled() {

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.app;
 
+import dev.quorate.alarm.Quota;
 import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.MemberSettings;
 import java.util.function.BooleanSupplier;
 
 /** Gauges of one member, under the names that etcd uses. */

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Application layer of a member: proposes requests, applies committed entries, and serves reads.
+ * A running member: connects state, replication and services, and schedules their periodic tasks.
  *
- * <p>Starting points: {@link dev.quorate.server.app.Member}. A write passes {@code KvService}, {@code Proposals} and
- * {@code Applier}, in this order.
+ * <p>Starting point: {@link dev.quorate.server.app.Member}. Its parts are in {@code service}, {@code access},
+ * {@code apply}, {@code replication} and {@code runtime}; each of these packages uses only those after it. None depends
+ * on an adapter, a transport or a protobuf class.
  *
- * <p>The applier is the only writer of replicated state, on the leader, on followers and during a restart. This package
- * depends on no adapter, transport or protobuf class, and reads the time from the clock of core-api.
- *
- * <p>Source: etcd v3.7.1, {@code server/etcdserver}.
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}.
  */
 @NullMarked
 package dev.quorate.server.app;

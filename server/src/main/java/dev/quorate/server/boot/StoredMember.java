@@ -11,6 +11,7 @@ import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.HardState;
@@ -19,6 +20,9 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.node.LogMetrics;
+import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
@@ -168,14 +172,14 @@ record StoredMember(
                 throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log"
                         + ": the log is lost, or --wal-dir is missing");
             }
-            return RaftBootstrap.of(Objects.requireNonNull(bootstrap));
+            return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
         }
         boolean blank = log.lastIndex() == 0 && log.state().equals(HardState.EMPTY);
         if (blank && config.cluster().initialState() == ClusterConfig.State.NEW) {
             // The process was killed after it had created the log and before the first entry.
             ClusterBootstrap again = ClusterBootstrap.ofNew(config);
             if (again.identity().equals(identity())) {
-                return RaftBootstrap.of(again);
+                return RaftBootstrap.of(again.initialMembers());
             }
         }
         SnapshotMark mark = log.snapshot();
@@ -206,9 +210,20 @@ record StoredMember(
 
     /** Opens the log, or creates it. */
     RaftLog openLog(dev.quorate.server.app.Member member, Clock clock, Metrics metrics) {
-        DataDir directory = dataDir;
-        return directory == null
-                ? new MemoryLog()
-                : Logs.open(directory, this, member::membershipSnapshot, clock, metrics);
+        if (dataDir == null) {
+            return new MemoryLog();
+        }
+        StorageConfig storage = config.storage();
+        WalOptions options = new WalOptions(
+                dataDir.wal(),
+                dataDir.snap(),
+                Wal.SEGMENT_BYTES,
+                new WalOptions.Retention(storage.walsMax(), storage.snapshotsMax()),
+                !storage.unsafeNoSync(),
+                member::membershipSnapshot,
+                new LogMetrics(clock, metrics));
+        return content == null
+                ? Wal.create(options, identity().memberId(), identity().clusterId())
+                : Wal.open(options, content);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.datadir.V2Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
+import dev.quorate.server.datadir.V2Entry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,8 +4,8 @@
  *
  * <p>Starting points: {@link dev.quorate.server.config.MemberConfig}, {@link dev.quorate.server.boot.RunningMember}.
  *
- * <p>Only this package connects the domain with threads, clocks and files. It finds adapters by
- * {@link java.util.ServiceLoader} and never refers to their classes. A failed start leaves the stored data unchanged.
+ * <p>This package finds adapters by {@link java.util.ServiceLoader} and never refers to their classes. A failed start
+ * leaves the stored data unchanged.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/bootstrap.go}, {@code server/embed/etcd.go}.
  */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

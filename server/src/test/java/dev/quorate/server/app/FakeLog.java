@@ -17,15 +17,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /** Log that commits and applies each proposal immediately while it has a leader. The test chooses the leader. */
-final class FakeLog implements Consensus {
+public final class FakeLog implements Consensus {
     private final StateMachine state;
     private final ConsensusListener listener;
     private final long memberId;
-    final List<Long> rejectedConfChanges = new ArrayList<>();
+    public final List<Long> rejectedConfChanges = new ArrayList<>();
     final List<Long> transfers = new ArrayList<>();
     LongConsumer onTransfer = target -> {};
-    List<MemberProgress> progress = List.of();
-    List<String> stalled = List.of();
+    public List<MemberProgress> progress = List.of();
+    public List<String> stalled = List.of();
     private volatile ConsensusStatus status;
     private boolean applies = true;
 
@@ -40,7 +40,7 @@ final class FakeLog implements Consensus {
      * Changes the leader and increments the term. If this member is the new leader, it applies the first entry of its
      * term. 0 for no leader.
      */
-    void lead(long leader) {
+    public void lead(long leader) {
         synchronized (this) {
             status = new ConsensusStatus(
                     memberId,
@@ -57,12 +57,12 @@ final class FakeLog implements Consensus {
     }
 
     /** Stops applying entries. */
-    synchronized void hold() {
+    public synchronized void hold() {
         applies = false;
     }
 
     /** Lets the commit index run ahead of the applied index. */
-    synchronized void lag(long entries) {
+    public synchronized void lag(long entries) {
         long commit = status.appliedIndex() + entries;
         status = new ConsensusStatus(memberId, status.leaderId(), status.term(), commit, commit, status.appliedIndex());
     }

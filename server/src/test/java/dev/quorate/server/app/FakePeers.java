@@ -24,14 +24,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Transport to other members. The test sets their connections and responses. */
-final class FakePeers implements PeerTransport, PeerCalls {
-    final Map<Long, List<String>> known = new TreeMap<>(Long::compareUnsigned);
-    final List<Long> removed = new ArrayList<>();
-    final Map<Long, Long> connectedNanos = new ConcurrentHashMap<>();
+public final class FakePeers implements PeerTransport, PeerCalls {
+    public final Map<Long, List<String>> known = new TreeMap<>(Long::compareUnsigned);
+    public final List<Long> removed = new ArrayList<>();
+    public final Map<Long, Long> connectedNanos = new ConcurrentHashMap<>();
     final Map<Long, String> versions = new ConcurrentHashMap<>();
-    final List<String> asked = new ArrayList<>();
-    final List<Bytes> requests = new ArrayList<>(); // of the calls in asked
-    final List<Long> timeoutsMillis = new ArrayList<>(); // of the calls in asked
+    public final List<String> asked = new ArrayList<>();
+    public final List<Bytes> requests = new ArrayList<>(); // of the calls in asked
+    public final List<Long> timeoutsMillis = new ArrayList<>(); // of the calls in asked
     private final Map<String, Handler> handlers = new HashMap<>();
     private final Deque<CompletionStage<Bytes>> answers = new ArrayDeque<>();
 
@@ -40,18 +40,18 @@ final class FakePeers implements PeerTransport, PeerCalls {
     }
 
     /** Adds the response to the next call. Calls without a response fail as unreachable. */
-    synchronized FakePeers answer(Bytes answer) {
+    public synchronized FakePeers answer(Bytes answer) {
         answers.add(CompletableFuture.completedFuture(answer));
         return this;
     }
 
-    synchronized FakePeers fail(Reason reason, String text) {
+    public synchronized FakePeers fail(Reason reason, String text) {
         answers.add(CompletableFuture.failedFuture(new PeerCallException(reason, text)));
         return this;
     }
 
     /** Calls this member like another member would. */
-    CompletableFuture<Bytes> ask(String name, Bytes request) {
+    public CompletableFuture<Bytes> ask(String name, Bytes request) {
         return Objects.requireNonNull(handlers.get(name), name).answer(request).toCompletableFuture();
     }
 

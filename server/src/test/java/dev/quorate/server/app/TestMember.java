@@ -18,6 +18,14 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.replication.LeaderCalls;
+import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.service.ServiceSet;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -35,10 +43,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Member 1 of a cluster. The test controls its log, peers and clock; its timer is real. */
-final class TestMember implements AutoCloseable {
+public final class TestMember implements AutoCloseable {
     static final long ID = 1;
     private static final Credentials CREDENTIALS = new Credentials(new PlainHasher(), Runnable::run, null);
-    static final long ELECTION_MILLIS = 100;
+    public static final long ELECTION_MILLIS = 100;
     private static final long LIMIT_SECONDS = 30;
 
     private final MapStorageEngine rows = new MapStorageEngine(Buckets.ALL);
@@ -49,15 +57,15 @@ final class TestMember implements AutoCloseable {
     volatile @Nullable StorageException broken;
 
     /** Counts the storage operations of the thread of the test. */
-    final AtomicLong storageCalls = new AtomicLong();
+    public final AtomicLong storageCalls = new AtomicLong();
 
     private final Thread testThread = Thread.currentThread();
 
-    final FakePeers peers = new FakePeers();
-    final CountedMetrics metrics = new CountedMetrics();
-    final CompletableFuture<Throwable> fault = new CompletableFuture<>();
-    final List<String> pooled = new CopyOnWriteArrayList<>(); // name of the pool of each executed task
-    final List<Boolean> flushesOnPool = new CopyOnWriteArrayList<>(); // one per flush of storage
+    public final FakePeers peers = new FakePeers();
+    public final CountedMetrics metrics = new CountedMetrics();
+    public final CompletableFuture<Throwable> fault = new CompletableFuture<>();
+    public final List<String> pooled = new CopyOnWriteArrayList<>(); // name of the pool of each executed task
+    public final List<Boolean> flushesOnPool = new CopyOnWriteArrayList<>(); // one per flush of storage
     private final ThreadLocal<Boolean> onPool = ThreadLocal.withInitial(() -> false);
     private final AtomicLong nanos = new AtomicLong(1_000_000_000_000L);
     private final Clock clock = new Clock() {
@@ -72,11 +80,11 @@ final class TestMember implements AutoCloseable {
         }
     };
     final Threads threads = new Threads(fault::complete);
-    final Member member;
-    final FakeLog log;
+    public final Member member;
+    public final FakeLog log;
 
     /** Starts a member whose store contains the given members. It has no leader yet. */
-    TestMember(dev.quorate.api.model.Member... members) {
+    public TestMember(dev.quorate.api.model.Member... members) {
         this(true, members);
     }
 
@@ -98,15 +106,16 @@ final class TestMember implements AutoCloseable {
         }
     }
 
-    TestMember(boolean strict, dev.quorate.api.model.Member... members) {
+    public TestMember(boolean strict, dev.quorate.api.model.Member... members) {
         this(config -> config.withCluster(cluster -> cluster.withStrictReconfigCheck(strict)), members);
     }
 
-    TestMember(UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
+    public TestMember(UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
         this(CREDENTIALS, change, members);
     }
 
-    TestMember(Credentials credentials, UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
+    public TestMember(
+            Credentials credentials, UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
         WriteBatch batch = new WriteBatch();
         Membership membership = Membership.restore(engine);
         for (dev.quorate.api.model.Member one : members) {
@@ -164,45 +173,45 @@ final class TestMember implements AutoCloseable {
         return new MemberSettings(0xC, ID, change.apply(config));
     }
 
-    static dev.quorate.api.model.Member voter(long id) {
+    public static dev.quorate.api.model.Member voter(long id) {
         return new dev.quorate.api.model.Member(
                 id, "m" + id, List.of("http://m" + id + ":2380"), List.of("http://m" + id + ":2379"), false);
     }
 
-    static dev.quorate.api.model.Member unstarted(long id) {
+    public static dev.quorate.api.model.Member unstarted(long id) {
         return new dev.quorate.api.model.Member(id, "", List.of("http://m" + id + ":2380"), List.of(), false);
     }
 
-    static dev.quorate.api.model.Member learner(long id) {
+    public static dev.quorate.api.model.Member learner(long id) {
         return new dev.quorate.api.model.Member(id, "", List.of("http://m" + id + ":2380"), List.of(), true);
     }
 
-    Services services() {
+    public Services services() {
         return member.services();
     }
 
-    LeaderCalls leaderCalls() {
+    public LeaderCalls leaderCalls() {
         ServiceSet services = (ServiceSet) member.services();
         return new LeaderCalls(membership(), services.replication, services.delays, clock, settings(config -> config));
     }
 
-    Membership membership() {
+    public Membership membership() {
         return Membership.restore(engine);
     }
 
     /** Marks members as connected for longer than any check requires. */
-    TestMember connect(long... ids) {
+    public TestMember connect(long... ids) {
         for (long id : ids) {
             peers.connectedNanos.put(id, TimeUnit.HOURS.toNanos(1));
         }
         return this;
     }
 
-    void pass(long seconds) {
+    public void pass(long seconds) {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
     }
 
-    static <T> T get(CompletableFuture<T> answer) {
+    public static <T> T get(CompletableFuture<T> answer) {
         try {
             return answer.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | InterruptedException | TimeoutException e) {
@@ -210,7 +219,7 @@ final class TestMember implements AutoCloseable {
         }
     }
 
-    static void fails(CompletableFuture<?> answer, EtcdError error) {
+    public static void fails(CompletableFuture<?> answer, EtcdError error) {
         assertThatThrownBy(() -> answer.get(LIMIT_SECONDS, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .extracting(Throwable::getCause)

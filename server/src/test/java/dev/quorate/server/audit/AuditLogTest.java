@@ -11,7 +11,7 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.server.app.CountedMetrics;
+import dev.quorate.server.runtime.CountedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.security.PasswordHasher;
-import dev.quorate.server.app.CountedMetrics;
+import dev.quorate.server.runtime.CountedMetrics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

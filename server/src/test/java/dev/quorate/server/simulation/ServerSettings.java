@@ -2,9 +2,9 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.raft.node.LogLimits;
-import dev.quorate.server.app.MemberSettings;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.access;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.auth.AuthState;
+import dev.quorate.auth.Identity;
+import dev.quorate.schema.Command;
+import dev.quorate.server.apply.KeyMemory;
+import dev.quorate.server.audit.AuditLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+
+/**
+ * Executes the requests of one caller with its permissions. The user is looked up for each request again, because a
+ * token can become invalid meanwhile.
+ *
+ * <p>Reads and administrative requests are checked here. Commands carry the user in their header, and all members check
+ * them when they are applied. While authentication is disabled, nothing is looked up. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Access implements KeyMemory.Permissions {
+    private final AccessControl control;
+    private final Caller caller;
+    private final boolean unrestricted;
+
+    Access(AccessControl control, Caller caller) {
+        this.control = control;
+        this.caller = caller;
+        unrestricted = caller.trusted() && caller.user().isEmpty();
+    }
+
+    void auditDeniedWatch(KeyRange range, Throwable failure) {
+        AuditLog audit = control.audit();
+        if (audit != null) {
+            audit.addDeniedWatch(caller, control::userOf, range, failure);
+        }
+    }
+
+    private AuthState state() {
+        return control.authenticator().state();
+    }
+
+    /** Returns whether requests of the caller need no permissions. */
+    public boolean isOpen() {
+        return unrestricted || !state().enabled();
+    }
+
+    /** Returns the network address of the caller; empty if it has none. */
+    String address() {
+        return caller.address();
+    }
+
+    /** Returns the token that identifies the caller; empty if there is none, or if the caller needs no permissions. */
+    public String token() {
+        return isOpen() || caller.trusted() ? "" : caller.token();
+    }
+
+    /** Proposes a command with the identity of the caller. */
+    public <R> CompletableFuture<R> propose(Command<R> command) {
+        return propose(command, ResponseMemory.UNLIMITED);
+    }
+
+    /** Proposes a command with the identity of the caller, and counts its response in an account. */
+    public <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
+        if (!state().enabled()) {
+            return control.replication().proposals().propose(command, Identity.NONE, response);
+        }
+        return identified(identity -> control.replication().proposals().propose(command, identity, response));
+    }
+
+    /**
+     * Returns the identity of the caller.
+     *
+     * @throws EtcdException {@code INVALID_AUTH_TOKEN}
+     */
+    private Identity identity() {
+        return state().enabled() ? control.authenticator().identify(caller) : Identity.NONE;
+    }
+
+    /**
+     * Identifies the caller for a read. Called before the read, in which an unexpected exception stops the member.
+     *
+     * @return returns the identity when the read may start; throws {@code INVALID_AUTH_TOKEN}
+     */
+    public Supplier<Identity> reader() {
+        return control.authenticator().prepare(caller);
+    }
+
+    /** Executes a request with the identity of the caller. */
+    private <T> CompletableFuture<T> identified(Function<Identity, CompletableFuture<T>> request) {
+        if (control.mayBeTooEarly(caller)) {
+            return control.replication().reads().confirm().thenCompose(applied -> request.apply(identity()));
+        }
+        try {
+            return request.apply(identity());
+        } catch (EtcdException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Executes a request after a check.
+     *
+     * @param rule throws {@link EtcdException} if the caller lacks a permission; not called if it needs none
+     * @param request the request
+     */
+    public <T> CompletableFuture<T> checked(
+            BiConsumer<AuthState, Identity> rule, Supplier<CompletableFuture<T>> request) {
+        if (isOpen()) {
+            return request.get();
+        }
+        return identified(identity -> {
+            AuthState auth = state();
+            if (auth.enabled()) {
+                rule.accept(auth, identity);
+            }
+            return request.get();
+        });
+    }
+
+    /** Runs a step before the proposal of a request, if the caller has the permissions for that request. */
+    @Override
+    public <T> CompletableFuture<T> permitted(RequestOp request, Supplier<CompletableFuture<T>> step) {
+        return checked((auth, identity) -> control.rules().require(auth, identity, request), step);
+    }
+
+    /** Executes a request that requires the role {@code root}. */
+    public <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> request) {
+        return checked(AuthState::requireAdmin, request);
+    }
+
+    /** Executes a request that any user may execute. */
+    @Override
+    public <T> CompletableFuture<T> asUser(Supplier<CompletableFuture<T>> request) {
+        return checked((auth, identity) -> requireUser(identity), request);
+    }
+
+    public static void requireUser(Identity identity) {
+        if (identity.revision() == 0) {
+            throw EtcdError.USER_EMPTY.exception();
+        }
+    }
+
+    /**
+     * Waits, if necessary, until this member has applied the login of the caller. Linearizable reads need not wait for
+     * it.
+     */
+    public <T> CompletableFuture<T> afterLogin(Supplier<CompletableFuture<T>> read) {
+        return isOpen() || !control.mayBeTooEarly(caller)
+                ? read.get()
+                : control.replication().reads().confirm().thenCompose(applied -> read.get());
+    }
+
+    /**
+     * Checks the permissions for a read. Called when the read may start.
+     *
+     * @param reader result of {@link #reader}
+     * @return the argument for {@link #recheck}
+     * @throws EtcdException if the caller lacks a permission
+     */
+    public AuthState check(Supplier<Identity> reader, RequestOp request) {
+        AuthState auth = state();
+        if (auth.enabled() && !unrestricted) {
+            control.rules().require(auth, reader.get(), request);
+        }
+        return auth;
+    }
+
+    /**
+     * Checks that permissions have not changed during a read. Otherwise the result could contain keys that were written
+     * after the caller had lost a permission.
+     *
+     * @param before result of {@link #check}
+     * @throws EtcdException {@code AUTH_OLD_REVISION}
+     */
+    public void recheck(AuthState before) {
+        AuthState now = state();
+        if (now != before && !unrestricted && isRestrictedSince(before, now)) {
+            throw EtcdError.AUTH_OLD_REVISION.exception();
+        }
+    }
+
+    private static boolean isRestrictedSince(AuthState before, AuthState now) {
+        return before.enabled() ? now.revision() != before.revision() : now.enabled();
+    }
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.access;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.auth.RequestRules;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parts that the checks of all callers share.
+ *
+ * @param authenticator finds the users of callers
+ * @param rules permissions that requests need
+ * @param replication proposes commands, and waits for logins that this member has not applied yet
+ * @param audit the audit log; null if there is none
+ */
+@API(status = API.Status.INTERNAL)
+public record AccessControl(
+        Authenticator authenticator,
+        RequestRules rules,
+        Replication replication,
+        @Nullable AuditLog audit) {
+    public static AccessControl of(
+            MemberState state, Replication replication, MemberSettings settings, Environment environment) {
+        Credentials credentials = environment.credentials();
+        Authenticator authenticator = new Authenticator(
+                state.auth(),
+                credentials == null ? null : credentials.signer(),
+                settings.certificatesAreUsers(),
+                environment.clock());
+        return new AccessControl(authenticator, new RequestRules(state.lessor()), replication, environment.audit());
+    }
+
+    /** Returns the access of a caller. */
+    public Access of(Caller caller) {
+        return new Access(this, caller);
+    }
+
+    /** Returns whether the login that created the token of a caller may not be applied on this member yet. */
+    boolean mayBeTooEarly(Caller caller) {
+        return !caller.token().isEmpty()
+                && authenticator.mayBeTooEarly(
+                        caller, replication.consensus().status().appliedIndex());
+    }
+
+    /** Returns the user of a caller for the audit log; empty if there is none or its token is not valid. */
+    public String userOf(Caller caller) {
+        if (!authenticator.state().enabled() || caller.equals(Caller.TRUSTED)) {
+            return "";
+        }
+        try {
+            return authenticator.identify(caller).user();
+        } catch (EtcdException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.access;
+
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmRequest;
+import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.DowngradeAction;
+import dev.quorate.api.model.DowngradeResponse;
+import dev.quorate.api.model.HashKvResponse;
+import dev.quorate.api.model.HashResponse;
+import dev.quorate.api.model.StatusResponse;
+import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
+
+/**
+ * Maintenance service with the permissions of a caller. Thread-safe.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/v3rpc/maintenance.go}.
+ */
+@API(status = API.Status.INTERNAL)
+public record CallerMaintenance(Maintenance maintenance, Access access) implements Maintenance {
+    @Override
+    public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        return request.action() == AlarmAction.GET
+                ? access.asUser(() -> maintenance.alarm(request))
+                : access.asAdmin(() -> maintenance.alarm(request));
+    }
+
+    @Override
+    public CompletableFuture<StatusResponse> status() {
+        return access.asUser(maintenance::status);
+    }
+
+    @Override
+    public CompletableFuture<HashResponse> hash() {
+        return access.asAdmin(maintenance::hash);
+    }
+
+    @Override
+    public CompletableFuture<HashKvResponse> hashKv(long revision) {
+        return access.asAdmin(() -> maintenance.hashKv(revision));
+    }
+
+    @Override
+    public CompletableFuture<Void> defragment() {
+        return access.asAdmin(maintenance::defragment);
+    }
+
+    @Override
+    public CompletableFuture<SnapshotStream> snapshot() {
+        return access.asAdmin(maintenance::snapshot);
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long targetId) {
+        return access.asAdmin(() -> maintenance.moveLeader(targetId));
+    }
+
+    @Override
+    public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
+        return access.asAdmin(() -> maintenance.downgrade(action, version));
+    }
+}

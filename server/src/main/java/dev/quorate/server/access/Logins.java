@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.access;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.model.AuthenticateResponse;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.security.PasswordHasher;
+import dev.quorate.api.security.TokenSigner;
+import dev.quorate.auth.AuthState;
+import dev.quorate.auth.AuthStore;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.UserRecord;
+import dev.quorate.server.replication.Replication;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs users in. The password is checked on this member, outside the log. Then the login is replicated, so that all
+ * members know the token. If users or passwords have changed in between, the password is checked again.
+ *
+ * <p>Thread-safe. Source: etcd v3.7.1, {@code Authenticate} in {@code server/etcdserver/v3_server.go}.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Logins {
+    private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    private static final int TOKEN_LETTERS = 16;
+    private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
+
+    private final AuthStore auth;
+    private final Replication replication;
+    private final PasswordChecks passwords;
+    private final @Nullable TokenSigner signer;
+    private final Clock clock;
+    private final SecureRandom random = new SecureRandom();
+
+    /** @param signer signs tokens; null if the member uses simple tokens */
+    public Logins(
+            AuthStore auth,
+            Replication replication,
+            PasswordChecks passwords,
+            @Nullable TokenSigner signer,
+            Clock clock) {
+        this.auth = auth;
+        this.replication = replication;
+        this.passwords = passwords;
+        this.signer = signer;
+        this.clock = clock;
+    }
+
+    /**
+     * Checks a password and creates a token.
+     *
+     * @param address network address of the client
+     * @param name name of the user
+     * @param password plain password
+     * @return the token. Fails with {@code AUTH_NOT_ENABLED}, {@code AUTH_FAILED} or {@code NO_PASSWORD_USER}
+     */
+    CompletableFuture<AuthenticateResponse> logIn(String address, Bytes name, Bytes password) {
+        // A pending login retains the password. The extra byte keeps a long one different from all that can be set.
+        int length = Math.min(password.length(), PasswordHasher.PASSWORD_BYTES_MAX + 1);
+        Bytes kept = Bytes.copyOf(password.toArray(), 0, length);
+        return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(address, name, kept));
+    }
+
+    private CompletableFuture<AuthenticateResponse> checkAndLogIn(String address, Bytes name, Bytes password) {
+        AuthState state = auth.state();
+        if (!state.enabled()) {
+            return CompletableFuture.failedFuture(EtcdError.AUTH_NOT_ENABLED.exception());
+        }
+        UserRecord user = state.users().get(name);
+        if (user == null) {
+            passwords.forget(name);
+            return CompletableFuture.failedFuture(EtcdError.AUTH_FAILED.exception());
+        }
+        if (UserRecord.hasNoPassword(user.options())) {
+            return CompletableFuture.failedFuture(EtcdError.NO_PASSWORD_USER.exception());
+        }
+        return passwords
+                .matches(address, name, password, user.password())
+                .thenCompose(matches ->
+                        matches ? replicate(name) : CompletableFuture.failedFuture(EtcdError.AUTH_FAILED.exception()))
+                .thenCompose(response -> auth.state().revision() == state.revision()
+                        ? withSignedToken(response, name, state.revision())
+                        : checkAndLogIn(address, name, password));
+    }
+
+    private CompletableFuture<AuthenticateResponse> replicate(Bytes name) {
+        return replication.proposals().propose(new Command.Authenticate(name, Bytes.EMPTY, randomLetters()));
+    }
+
+    private CompletableFuture<AuthenticateResponse> withSignedToken(
+            AuthenticateResponse response, Bytes user, long revision) {
+        TokenSigner present = signer;
+        return present == null
+                ? CompletableFuture.completedFuture(response)
+                : replication
+                        .reads()
+                        .readOnPool(() -> new AuthenticateResponse(response.header(), sign(present, user, revision)));
+    }
+
+    /** Throws only {@link EtcdException}, because other exceptions on the pool for reads stop the member. */
+    private String sign(TokenSigner present, Bytes user, long revision) {
+        try {
+            String token = present.sign(new TokenSigner.Content(user.toUtf8(), revision), clock.wallMillis());
+            if (token.length() > Caller.TOKEN_CHARS_MAX) {
+                throw new EtcdException(StatusCode.INVALID_ARGUMENT, "auth: user name is too long for a signed token");
+            }
+            return token;
+        } catch (EtcdException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("failed to sign a token");
+            throw new EtcdException(StatusCode.INTERNAL, "auth: failed to sign a token; see the log of the member");
+        }
+    }
+
+    private Bytes randomLetters() {
+        byte[] letters = new byte[TOKEN_LETTERS];
+        for (int i = 0; i < letters.length; i++) {
+            letters[i] = (byte) LETTERS.charAt(random.nextInt(LETTERS.length()));
+        }
+        return Bytes.wrap(letters);
+    }
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/**
+ * Callers and their permissions: logins, tokens, the checks before a request is served, and the service for users and
+ * roles.
+ *
+ * <p>Starting point: {@link dev.quorate.server.access.Access}. The rules themselves are in {@code dev.quorate.auth}.
+ */
+@NullMarked
+package dev.quorate.server.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.apply;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.lease.Lessor;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.mvcc.index.IndexSize;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the key index and the leases within their share of the memory budget.
+ *
+ * <p>Requests are refused before they are proposed: members differ in their heaps, and all must apply an entry alike.
+ * No alarm is raised, because it would also stop the writes to existing keys, on all members. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class KeyMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyMemory.class);
+
+    /** Memory of a key in the index, beside the key itself. */
+    private static final int KEY_BYTES = 24;
+
+    /** Requests that add more stop at seven eighths of the share, so that short keys and leases still have room. */
+    private static final int SMALL_BYTES = 1024;
+
+    /** Deletions that need less memory are not counted. */
+    private static final int SMALL_DELETION_BYTES = 256 << 10;
+
+    private final MvccStore store;
+    private final Lessor lessor;
+    private final LongSupplier rowBytes;
+    private final boolean enforced;
+    private final MemoryShare share;
+    private final MemoryShare.Account stored;
+    private final MemoryShare deletions;
+    private final AtomicBoolean reported = new AtomicBoolean();
+    private volatile long historyBytes;
+
+    /**
+     * Counts the restored store, even if it exceeds the share.
+     *
+     * @param rowBytes returns the size of the rows that the engine keeps on the heap
+     * @param enforced false if nothing is refused
+     */
+    KeyMemory(MvccStore store, Lessor lessor, LongSupplier rowBytes, boolean enforced, MemoryBudget budget) {
+        this.store = store;
+        this.lessor = lessor;
+        this.rowBytes = rowBytes;
+        this.enforced = enforced;
+        share = budget.share(MemoryBudget.Use.KEYS);
+        stored = share.account();
+        deletions = new MemoryShare(budget.heapBytes() / 5 * 2);
+        measure();
+    }
+
+    /** Returns the part of the share for the rows of an engine in memory. A larger quota is beyond the budget. */
+    static long rowBytesMax(MemoryShare keys) {
+        return keys.limitBytes() / 4 * 3;
+    }
+
+    /** Called by the writer of the store after it has changed keys or leases. */
+    void measure() {
+        IndexSize index = store.writer().indexSize();
+        historyBytes = index.historyBytes();
+        stored.set(index.totalBytes() + lessor.sizeBytes() + Math.min(rowBytes.getAsLong(), rowBytesMax(share)));
+        if (isFarFromLimit() && reported.get()) {
+            reported.set(false);
+        }
+    }
+
+    private boolean isFarFromLimit() {
+        return share.usedBytes() < share.limitBytes() / 2;
+    }
+
+    /** Runs an action only for a caller who may make the request; otherwise the result fails. */
+    public interface Permissions {
+        <R> CompletableFuture<R> asUser(Supplier<CompletableFuture<R>> action);
+
+        <R> CompletableFuture<R> permitted(RequestOp request, Supplier<CompletableFuture<R>> action);
+    }
+
+    /** Proposes the grant of a lease if it has room. */
+    public <R> CompletableFuture<R> admitLease(Permissions access, Supplier<CompletableFuture<R>> proposal) {
+        if (!enforced || isFarFromLimit()) {
+            return proposal.get();
+        }
+        return share.tryTake(Lessor.LEASE_BYTES)
+                ? holding(share, Lessor.LEASE_BYTES, proposal)
+                : access.asUser(this::noSpace);
+    }
+
+    /** Proposes a write if it has room. Only a caller with the permissions for it learns that it has none. */
+    public <R> CompletableFuture<R> admit(
+            RequestOp request, Permissions access, Supplier<CompletableFuture<R>> proposal) {
+        if (!enforced) {
+            return proposal.get();
+        }
+        if (deletionBytes(request, SMALL_DELETION_BYTES) <= SMALL_DELETION_BYTES) {
+            return admitPuts(request, access, proposal);
+        }
+        return access.permitted(request, () -> admitDeletion(request, () -> admitPuts(request, access, proposal)));
+    }
+
+    private <R> CompletableFuture<R> admitPuts(
+            RequestOp request, Permissions access, Supplier<CompletableFuture<R>> proposal) {
+        long bytesMax = addedBytes(request, false);
+        if (bytesMax == 0 || (bytesMax <= SMALL_BYTES && isFarFromLimit())) {
+            return proposal.get();
+        }
+        long bytes = addedBytes(request, true);
+        if (bytes == 0 && historyBytes < share.limitBytes() / 4) {
+            return proposal.get(); // existing keys stay writable in a full share, if they are compacted
+        }
+        return share.tryTake(bytes, bytes <= SMALL_BYTES ? share.limitBytes() : share.limitBytes() / 8 * 7)
+                ? holding(share, bytes, proposal)
+                : access.permitted(request, this::noSpace);
+    }
+
+    /** A deletion that exhausts the heap would do so again at every start, and on every member. */
+    private <R> CompletableFuture<R> admitDeletion(RequestOp request, Supplier<CompletableFuture<R>> proposal) {
+        long bytes = deletionBytes(request, deletions.limitBytes());
+        if (deletions.tryTake(bytes)) {
+            return holding(deletions, bytes, proposal);
+        }
+        share.countRefusal();
+        if (bytes <= deletions.limitBytes()) {
+            return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+        }
+        LOG.atWarn()
+                .addKeyValue("limit-bytes", deletions.limitBytes())
+                .log("refused a deletion that needs too much memory; delete the keys in smaller ranges");
+        return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
+    }
+
+    private static <R> CompletableFuture<R> holding(
+            MemoryShare from, long bytes, Supplier<CompletableFuture<R>> proposal) {
+        CompletableFuture<R> response;
+        try {
+            response = proposal.get();
+        } catch (RuntimeException e) {
+            from.release(bytes);
+            throw e;
+        }
+        // A caller that cancels its future must not end the count of a command that is still pending.
+        CompletableFuture<R> released = new CompletableFuture<>();
+        response.whenComplete((result, failure) -> {
+            from.release(bytes);
+            if (failure == null) {
+                released.complete(result);
+            } else {
+                released.completeExceptionally(failure);
+            }
+        });
+        return released;
+    }
+
+    private <R> CompletableFuture<R> noSpace() {
+        if (!reported.getAndSet(true)) {
+            LOG.atWarn()
+                    .addKeyValue("used-bytes", share.usedBytes())
+                    .addKeyValue("limit-bytes", share.limitBytes())
+                    .log(
+                            "keys and leases fill their share of the memory; delete and compact keys, or raise the heap size");
+        }
+        return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception());
+    }
+
+    /** Returns the memory that the puts of a request can add. Without a lookup, all keys count as new. */
+    private long addedBytes(RequestOp request, boolean lookUp) {
+        if (request instanceof PutRequest put) {
+            if (lookUp && store.contains(put.key())) {
+                return put.lease() != 0 && !lessor.holds(put.key()) ? Lessor.attachmentBytes(put.key()) : 0;
+            }
+            int length = put.key().length();
+            return KEY_BYTES
+                    + length
+                    + IndexSize.reserveFor(length)
+                    + (put.lease() == 0 ? 0 : Lessor.attachmentBytes(put.key()));
+        }
+        return request instanceof TxnRequest txn
+                ? Math.max(addedBytes(txn.success(), lookUp), addedBytes(txn.failure(), lookUp))
+                : 0;
+    }
+
+    private long addedBytes(List<RequestOp> requests, boolean lookUp) {
+        long bytes = 0;
+        for (RequestOp request : requests) {
+            bytes += addedBytes(request, lookUp);
+        }
+        return bytes;
+    }
+
+    /** Returns the memory that the deletions of ranges in a request need, or any number above the maximum. */
+    private long deletionBytes(RequestOp request, long bytesMax) {
+        if (request instanceof DeleteRangeRequest delete) {
+            return delete.range().isSingle() ? 0 : store.deletionBytes(delete.range(), bytesMax);
+        }
+        if (request instanceof TxnRequest txn) {
+            return Math.max(deletionBytes(txn.success(), bytesMax), deletionBytes(txn.failure(), bytesMax));
+        }
+        return 0;
+    }
+
+    private long deletionBytes(List<RequestOp> requests, long bytesMax) {
+        long bytes = 0;
+        for (int i = 0; i < requests.size() && bytes <= bytesMax; i++) {
+            bytes += deletionBytes(requests.get(i), bytesMax - bytes);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.apply;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader;
+import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.raft.spi.StateSnapshot;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Stopwatch;
+import dev.quorate.server.transfer.OutgoingSnapshot;
+import dev.quorate.server.transfer.ReceivedSnapshots;
+import dev.quorate.server.transfer.StoreReplacement;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes snapshots for followers that need truncated entries, and installs snapshots received from a leader.
+ *
+ * <p>{@link #receive} is thread-safe; the other methods are confined to the apply thread. Source: etcd v3.7.1,
+ * {@code server/etcdserver/snapshot_merge.go} and {@code server.go}, {@code applySnapshot}.
+ */
+@API(status = API.Status.INTERNAL)
+public final class SnapshotTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
+
+    private final MemberState state;
+    private final @Nullable SnapshotFormat format;
+    private final ReceivedSnapshots received;
+    private final Runnable onInstalled;
+    private final Stopwatch saves;
+    private final Stopwatch syncs;
+    private volatile boolean installing;
+
+    /**
+     * Creates the transfer.
+     *
+     * @param state state of the member
+     * @param environment provides clock, metrics and the snapshot format
+     * @param received files of received snapshots
+     * @param onInstalled called when a snapshot was installed, before reads see the new state
+     */
+    public SnapshotTransfer(
+            MemberState state, Environment environment, ReceivedSnapshots received, Runnable onInstalled) {
+        this.state = state;
+        this.format = environment.snapshots();
+        saves = new Stopwatch(
+                environment.clock(),
+                environment.metrics(),
+                "etcd_snap_db_save_total_duration_seconds",
+                "The total latency distributions of v3 snapshot save",
+                Metrics.exponentialBuckets(0.1, 2, 10));
+        syncs = new Stopwatch(
+                environment.clock(),
+                environment.metrics(),
+                "etcd_snap_db_fsync_duration_seconds",
+                "The latency distributions of fsyncing .snap.db file",
+                Metrics.exponentialBuckets(0.001, 2, 14));
+        this.received = received;
+        this.onInstalled = onInstalled;
+    }
+
+    StateSnapshot take() {
+        SnapshotFormat known = format;
+        if (known == null) {
+            throw new IllegalStateException("no snapshot format is on the class path: add quorate-storage-bbolt");
+        }
+        StorageSnapshot rows = state.engine().snapshot();
+        try {
+            Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
+            AtomicInteger open = state.support().openSnapshots();
+            open.incrementAndGet();
+            return new StateSnapshot(snapshot, new OutgoingSnapshot(rows, known, open::decrementAndGet));
+        } catch (RuntimeException e) {
+            rows.close();
+            throw e;
+        }
+    }
+
+    private static SnapshotMark mark(StorageSnapshot rows) {
+        return new SnapshotMark(
+                number(rows.get(Buckets.META, Buckets.CONSISTENT_INDEX)),
+                number(rows.get(Buckets.META, Buckets.TERM)),
+                confState(rows));
+    }
+
+    private static long number(@Nullable Bytes stored) {
+        return stored == null ? 0 : Buckets.longValue(stored);
+    }
+
+    /**
+     * Derives the Raft configuration from the members, as etcd does. The row {@code confState} is not reliable: after
+     * {@code etcdutl snapshot restore} it still lists the members of the previous cluster.
+     */
+    static ConfState confState(StorageReader rows) {
+        List<Long> voters = new ArrayList<>();
+        List<Long> learners = new ArrayList<>();
+        Membership.restore(rows).members().forEach(member -> (member.learner() ? learners : voters).add(member.id()));
+        return ConfState.of(voters, learners);
+    }
+
+    void receive(Snapshot snapshot, InputStream content) throws IOException {
+        long stored = StoreReplacement.storedIndex(state.engine());
+        // During an installation, storage already holds the index of the snapshot although the content is not durable.
+        // A restart would still need the file.
+        if (!installing) {
+            received.removeUpTo(stored); // snapshots that were superseded before their installation
+        }
+        Runnable saved = saves.start();
+        received.receive(snapshot, content, syncs::start);
+        saved.run();
+    }
+
+    void install(Snapshot snapshot) {
+        long before = StoreReplacement.storedIndex(state.engine());
+        if (snapshot.index() <= before) {
+            throw new IllegalStateException("cannot install the snapshot at index " + snapshot.index() + ": entry "
+                    + before + " is already applied");
+        }
+        log("applying snapshot", before, snapshot);
+        StorageEngine engine = state.engine();
+        installing = true; // stays true after a failure, so that the file is kept for the restart
+        try (SnapshotFile file = received.open(snapshot.index())) {
+            state.store().writer().replace(() -> {
+                StoreReplacement.install(engine, snapshot.mark(), file);
+                state.reload(); // leases first: the store attaches keys to them
+            });
+        }
+        installing = false;
+        onInstalled.run();
+        received.removeUpTo(snapshot.index());
+        log("applied snapshot", before, snapshot);
+    }
+
+    private static void log(String event, long before, Snapshot snapshot) {
+        LOG.atInfo()
+                .addKeyValue("current-applied-index", before)
+                .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
+                .addKeyValue("incoming-leader-snapshot-term", snapshot.term())
+                .log(event);
+    }
+}

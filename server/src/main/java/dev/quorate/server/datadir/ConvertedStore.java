@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.datadir;
+
+import static dev.quorate.server.datadir.StoreFolders.BBOLT;
+import static dev.quorate.server.datadir.StoreFolders.DATABASE;
+
+import dev.quorate.files.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apiguardian.api.API;
+
+/**
+ * New store of a member that replaces its old one, whose engine differs.
+ *
+ * <pre>
+ * DATA/member/discard-NAME          empty file: the store of the engine NAME does not count, and is to be deleted
+ * DATA/member/snap/converting.tmp/  a new store of bbolt while it is written, because etcd ignores that file
+ * </pre>
+ *
+ * <p>The new store is written on the file system of its final place, and reaches that place under {@code discard-NEW}.
+ * The rename of this file to {@code discard-OLD} is the commit point: before, the member starts with the old store, and
+ * afterwards with the new one. Only deletions follow, and the member starts even if they fail.
+ *
+ * <p>Earlier releases wrote the new store to {@code member/converting.tmp}, and committed it by a rename to
+ * {@code member/converted-NAME}. Both are still understood.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ConvertedStore {
+    private static final String DISCARD_PREFIX = "discard-";
+    private static final String WRITING = "converting.tmp";
+    private static final String COMPLETE_PREFIX = "converted-";
+
+    private ConvertedStore() {}
+
+    /** Returns the engines whose stores count. More than one is a conflict. Changes nothing. */
+    public static List<String> engines(Path member) throws IOException {
+        Optional<String> converted = converted(member);
+        if (converted.isPresent()) {
+            return List.of(converted.get());
+        }
+        List<String> all = new ArrayList<>(StoreFolders.engines(member));
+        all.removeAll(StoreFolders.suffixes(member, DISCARD_PREFIX));
+        List<String> filled = new ArrayList<>();
+        for (String engine : all) {
+            if (!StoreFolders.isEmpty(member, engine)) {
+                filled.add(engine);
+            }
+        }
+        return filled.isEmpty() ? all.stream().limit(1).toList() : filled;
+    }
+
+    /** Returns the directory in which the store of an engine is now. Changes nothing. */
+    public static Path folder(Path member, String engine) {
+        Path complete = member.resolve(COMPLETE_PREFIX + engine);
+        return Files.exists(engine.equals(BBOLT) ? complete.resolve(DATABASE) : complete)
+                ? complete
+                : StoreFolders.folder(member, engine);
+    }
+
+    private static Optional<String> converted(Path member) throws IOException {
+        return StoreFolders.suffixes(member, COMPLETE_PREFIX).stream().findFirst();
+    }
+
+    private static Path writing(Path member) {
+        return StoreFolders.folder(member, BBOLT).resolve(WRITING);
+    }
+
+    private static Path discard(Path member, String engine) {
+        return member.resolve(DISCARD_PREFIX + engine);
+    }
+
+    private static void markDiscarded(Path member, String engine) throws IOException {
+        DurableFiles.openPrivate(discard(member, engine), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                .close();
+        DurableFiles.syncDirectory(member);
+    }
+
+    /** Returns an empty directory for the new store. The member must have no store of this engine. */
+    public static Path create(Path member, String engine) throws IOException {
+        cleanUp(member);
+        Path folder = writing(member);
+        if (!engine.equals(BBOLT)) {
+            markDiscarded(member, engine);
+            folder = StoreFolders.folder(member, engine);
+        }
+        DurableFiles.createPrivateDirectories(folder);
+        return folder;
+    }
+
+    /** Makes the new store the store of the member. It must be durable and closed. */
+    public static void commit(Path member, String oldEngine, String newEngine) throws IOException {
+        if (newEngine.equals(BBOLT)) {
+            markDiscarded(member, BBOLT);
+            DurableFiles.replace(writing(member).resolve(DATABASE), StoreFolders.store(member, BBOLT));
+        } else {
+            DurableFiles.syncDirectory(StoreFolders.folder(member, newEngine));
+        }
+        DurableFiles.replace(discard(member, newEngine), discard(member, oldEngine));
+    }
+
+    /** Deletes the old store of a conversion that was committed, and the new store of one that was not. */
+    public static void cleanUp(Path member) throws IOException {
+        DurableFiles.deleteTree(member.resolve(WRITING));
+        DurableFiles.deleteTree(writing(member));
+        for (String engine : StoreFolders.suffixes(member, DISCARD_PREFIX)) {
+            StoreFolders.delete(member, engine);
+            Files.delete(discard(member, engine));
+            DurableFiles.syncDirectory(member);
+        }
+    }
+
+    /** Moves a store that an earlier release has committed to its final place. */
+    public static void install(Path member) throws IOException {
+        Optional<String> converted = converted(member);
+        if (converted.isEmpty()) {
+            return;
+        }
+        String engine = converted.get();
+        for (String old : StoreFolders.engines(member)) {
+            if (!old.equals(engine)) {
+                markDiscarded(member, old);
+            }
+        }
+        Path source = member.resolve(COMPLETE_PREFIX + engine);
+        if (!engine.equals(BBOLT)) {
+            DurableFiles.replace(source, StoreFolders.store(member, engine));
+            return;
+        }
+        if (Files.exists(source.resolve(DATABASE))) { // otherwise an earlier process has moved it
+            moveDatabase(member, source.resolve(DATABASE));
+        }
+        DurableFiles.deleteTree(source);
+        DurableFiles.syncDirectory(member);
+    }
+
+    private static void moveDatabase(Path member, Path source) throws IOException {
+        Path target = StoreFolders.store(member, BBOLT);
+        DurableFiles.deleteTree(writing(member));
+        DurableFiles.createPrivateDirectories(writing(member));
+        try {
+            DurableFiles.replace(source, target);
+        } catch (AtomicMoveNotSupportedException e) { // snap is on another file system
+            Path copy = Files.copy(source, writing(member).resolve(DATABASE));
+            try (FileChannel file = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                file.force(true);
+            }
+            DurableFiles.replace(copy, target);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.datadir;
+
+import dev.quorate.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+
+/**
+ * Places of the stores in the directory of a member. {@code snap} and {@code store-NAME} may be links or mount points.
+ *
+ * <pre>
+ * DATA/member/snap/db       the store of the engine bbolt, as in etcd
+ * DATA/member/store-NAME/   the store of another engine
+ * </pre>
+ */
+@API(status = API.Status.INTERNAL)
+public final class StoreFolders {
+    /** The engine whose store is that of etcd, and is therefore in the same place. */
+    static final String BBOLT = "bbolt";
+
+    static final String DATABASE = "db";
+
+    private static final String PREFIX = "store-";
+    private static final String UNUSED_PREFIX = "unused-";
+
+    private StoreFolders() {}
+
+    /** Returns the directory that an engine is opened on. */
+    static Path folder(Path member, String engine) {
+        return member.resolve(engine.equals(BBOLT) ? "snap" : PREFIX + engine);
+    }
+
+    /** Returns the file or the directory that holds the store and nothing else. */
+    public static Path store(Path member, String engine) {
+        return engine.equals(BBOLT) ? folder(member, engine).resolve(DATABASE) : folder(member, engine);
+    }
+
+    /** Returns the engines that have a file or a directory. */
+    public static List<String> engines(Path member) throws IOException {
+        Stream<String> bbolt = Files.exists(store(member, BBOLT)) ? Stream.of(BBOLT) : Stream.empty();
+        return Stream.concat(bbolt, suffixes(member, PREFIX).stream()).toList();
+    }
+
+    /** Returns the rest of each name in a directory that has a prefix, sorted. */
+    public static List<String> suffixes(Path folder, String prefix) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .filter(name -> name.startsWith(prefix))
+                    .map(name -> name.substring(prefix.length()))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Returns whether an engine has only a directory without files. */
+    static boolean isEmpty(Path member, String engine) throws IOException {
+        Path store = store(member, engine);
+        return Files.isDirectory(store) && files(store).isEmpty();
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.filter(entry -> !entry.endsWith("lost+found")).toList();
+        }
+    }
+
+    /** Deletes a store durably, if it exists. A link or a mount point stays, without files. */
+    public static void delete(Path member, String engine) throws IOException {
+        Path store = store(member, engine);
+        if (!Files.isDirectory(store)) {
+            if (Files.deleteIfExists(store)) {
+                DurableFiles.syncDirectory(engine.equals(BBOLT) ? folder(member, engine) : member);
+            }
+            return;
+        }
+        for (Path file : files(store)) {
+            DurableFiles.deleteTree(file);
+        }
+        DurableFiles.syncDirectory(store);
+        if (!Files.isSymbolicLink(store)) {
+            try {
+                Files.delete(store);
+            } catch (FileSystemException e) {
+                return; // a mount point
+            }
+            DurableFiles.syncDirectory(member);
+        }
+    }
+
+    /** Renames a store within its directory, so that no member uses it, and returns its new path. */
+    public static Path setAside(Path member, String engine) throws IOException {
+        Path store = store(member, engine);
+        for (int number = 1; ; number++) {
+            Path aside = store.resolveSibling(UNUSED_PREFIX + engine + "-" + number);
+            if (!Files.exists(aside, LinkOption.NOFOLLOW_LINKS)) {
+                DurableFiles.replace(store, aside);
+                return aside;
+            }
+        }
+    }
+}

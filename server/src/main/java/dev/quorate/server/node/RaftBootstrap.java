@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.node;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.MemberRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.apiguardian.api.API;
+
+/**
+ * Log of a member at its start.
+ *
+ * <p>In a new cluster, each member writes the same committed entries: one configuration change per member, sorted by
+ * id. A member that joins an existing cluster starts with an empty log and receives all entries from the leader. A
+ * restarted member continues its log.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/bootstrap.go}, {@code server/storage/util.go}; raft v3.7.0,
+ * {@code bootstrap.go}.
+ *
+ * @param log content of the log, including the new entries
+ * @param bootstrap entries to append to the log
+ */
+@API(status = API.Status.INTERNAL)
+public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
+    /** Creates the log of a new member; empty without initial members, as it then comes from a leader. */
+    public static RaftBootstrap of(List<Member> initialMembers) {
+        if (initialMembers.isEmpty()) {
+            return new RaftBootstrap(new StoredLog(HardState.EMPTY, SnapshotMark.NONE, List.of()), List.of());
+        }
+        List<Entry> entries = new ArrayList<>();
+        for (Member member : initialMembers) {
+            long index = 1L + entries.size();
+            entries.add(change(1, index, ConfChange.Type.ADD_NODE, member.id(), MemberRecords.encode(member)));
+        }
+        return new RaftBootstrap(
+                new StoredLog(new HardState(1, 0, entries.size()), SnapshotMark.NONE, entries), entries);
+    }
+
+    /** Continues an existing log. */
+    public static RaftBootstrap of(WalContent content) {
+        return new RaftBootstrap(new StoredLog(content.state(), content.snapshot(), content.entries()), List.of());
+    }
+
+    /**
+     * Continues an existing log as a new single-member cluster ({@code --force-new-cluster}). Discards uncommitted
+     * entries, and appends committed entries that remove all other members.
+     *
+     * @param content content of the log
+     * @param applied last entry applied to storage; it counts as committed even if the log has a lower commit index
+     * @param stored the Raft configuration in storage at this entry
+     */
+    public static RaftBootstrap alone(WalContent content, long applied, ConfState stored) {
+        long commit = Math.max(content.state().commit(), applied);
+        List<Entry> entries = new ArrayList<>(content.entries().stream()
+                .filter(entry -> entry.index() <= commit)
+                .toList());
+        long term = content.state().term();
+        long self = content.memberId();
+        SnapshotMark snapshot = content.snapshot();
+        ConfState confState = applied == snapshot.index() ? snapshot.confState() : stored;
+        SortedSet<Long> members = members(applied, confState, entries);
+        List<Entry> forced = new ArrayList<>();
+        if (!members.contains(self)) { // add this member first, since a configuration without voters is invalid
+            Member member = new Member(self, "", List.of("http://localhost:2380"), List.of(), false);
+            forced.add(change(term, commit + 1, ConfChange.Type.ADD_NODE, self, MemberRecords.encode(member)));
+        }
+        for (long other : members) {
+            if (other != self) {
+                long index = commit + 1 + forced.size();
+                forced.add(change(term, index, ConfChange.Type.REMOVE_NODE, other, Bytes.EMPTY));
+            }
+        }
+        entries.addAll(forced);
+        HardState state = new HardState(term, content.state().vote(), commit + forced.size());
+        return new RaftBootstrap(new StoredLog(state, content.snapshot(), entries), forced);
+    }
+
+    private static SortedSet<Long> members(long applied, ConfState confState, List<Entry> entries) {
+        SortedSet<Long> members = new TreeSet<>(Long::compareUnsigned);
+        members.addAll(confState.voters());
+        members.addAll(confState.learners());
+        for (Entry entry : entries) {
+            if (entry.type() == EntryType.CONF_CHANGE && entry.index() > applied) {
+                ConfChange change = ConfChange.decode(entry.data());
+                switch (change.type()) {
+                    case ADD_NODE, ADD_LEARNER_NODE -> members.add(change.nodeId());
+                    case REMOVE_NODE -> members.remove(change.nodeId());
+                    case UPDATE_NODE -> {}
+                }
+            }
+        }
+        return members;
+    }
+
+    private static Entry change(long term, long index, ConfChange.Type type, long member, Bytes context) {
+        return new Entry(term, index, EntryType.CONF_CHANGE, new ConfChange(0, type, member, context).encode());
+    }
+}

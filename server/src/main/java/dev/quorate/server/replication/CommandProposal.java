@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandContext;
+import dev.quorate.schema.CommandKind;
+import dev.quorate.schema.CommandTarget;
+import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pending proposal of a command. It retains the command, so the apply thread need not decode the entry.
+ *
+ * @param <R> type of the response
+ */
+@API(status = API.Status.INTERNAL)
+public final class CommandProposal<R> extends Proposal<R> {
+    private final Command<R> command;
+    private final ResponseMemory responseMemory;
+
+    // Confined to the apply thread.
+    private @Nullable R response;
+    private @Nullable RuntimeException failure;
+    private @Nullable CompletableFuture<?> failureReported;
+
+    public CommandProposal(long id, Command<R> command, long startNanos) {
+        this(id, command, startNanos, ResponseMemory.UNLIMITED);
+    }
+
+    CommandProposal(long id, Command<R> command, long startNanos, ResponseMemory responseMemory) {
+        super(id, startNanos);
+        this.command = command;
+        this.responseMemory = responseMemory;
+    }
+
+    public ResponseMemory responseMemory() {
+        return responseMemory;
+    }
+
+    CommandKind kind() {
+        return command.kind();
+    }
+
+    /** Returns whether the command was applied and has failed. */
+    boolean hasFailed() {
+        return failure != null;
+    }
+
+    public void apply(CommandTarget target, CommandContext context) {
+        try {
+            response = command.applyTo(target, context);
+        } catch (EtcdException e) {
+            failure = e;
+        } catch (AppliedWithFailureException e) {
+            failure = e.failure();
+            failureReported = e.reported();
+        }
+    }
+
+    @Override
+    public void finish() {
+        RuntimeException known = failure;
+        CompletableFuture<?> first = failureReported;
+        if (known == null) {
+            complete(response);
+        } else if (first == null) {
+            completeExceptionally(known);
+        } else {
+            first.whenComplete((done, problem) -> completeExceptionally(known));
+        }
+    }
+}

@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.mvcc.StoreReplacedException;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.Consensus.DropReason;
+import dev.quorate.raft.spi.Consensus.ReadIndexListener;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Pools;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes reads. A linearizable read waits for a read index, so that it sees every write that was acknowledged before
+ * it started.
+ *
+ * <p>A read that fails because a snapshot is replacing the store ({@link StoreReplacedException}) is retried when the
+ * store is readable again.
+ *
+ * <p>In a cluster of one member, {@link Consensus#readIndex} may confirm the read before it returns. The read then runs
+ * on the thread of the caller, after that call has returned: inside the call, the thread may be processing the mailbox
+ * of the Raft node, which a read would delay. The log retries lost read index requests, and gives up after the request
+ * timeout.
+ *
+ * <p>An unexpected failure of a read, for example a storage error, stops the member. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class LinearizableReads {
+    private final Consensus consensus;
+    private final AppliedWaits waits;
+    private final MvccStore store;
+    private final Pools pools;
+    private final ReadExecutor executor;
+    private final Metrics.Counter slow;
+    private final Metrics.Counter failed;
+    private final FaultHandler faults;
+
+    public LinearizableReads(Consensus consensus, AppliedWaits waits, MvccStore store, Environment environment) {
+        Metrics metrics = environment.metrics();
+        this.consensus = consensus;
+        this.waits = waits;
+        this.store = store;
+        this.pools = environment.pools();
+        this.executor = new ReadExecutor(pools.shortReads());
+        this.faults = environment.faults();
+        this.slow = metrics.counter(
+                "etcd_server_slow_read_indexes_total",
+                "The total number of pending read indexes not in sync with leader's or timed out read index requests.");
+        this.failed = metrics.counter(
+                "etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.");
+    }
+
+    /**
+     * Executes a read.
+     *
+     * @param linearizable false for a read of the local state of this member
+     * @param read the read; may throw an expected error
+     * @param isShort returns whether the read is short enough for the thread of the caller; called when the read may
+     *     start
+     * @param <T> type of the result
+     * @return the result; fails with {@code TIMEOUT} if no leader confirmed the read in time, or if this member has not
+     *     applied the read index in time
+     */
+    public <T> CompletableFuture<T> read(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        Attempt<T> attempt = new Attempt<>(response, read, isShort, pools.longReads());
+        if (!linearizable) {
+            attempt.runOrSchedule();
+            return response;
+        }
+        consensus.readIndex(attempt);
+        attempt.readIndexReturned();
+        return response;
+    }
+
+    /** Pending read. It is also its own listener, to save allocations on the hot path. */
+    private final class Attempt<T> implements ReadIndexListener, AppliedWaits.Waiter, ReadExecutor.Read {
+        private final CompletableFuture<T> response;
+        private final Supplier<T> read;
+        private final Supplier<Boolean> isShort;
+        private final Executor pool;
+
+        // Written only by the calling thread. Other threads only compare it with themselves.
+        private @Nullable Thread caller = Thread.currentThread(); // null after readIndex has returned
+        private boolean appliedInCall;
+
+        Attempt(CompletableFuture<T> response, Supplier<T> read, Supplier<Boolean> isShort, Executor pool) {
+            this.response = response;
+            this.read = read;
+            this.isShort = isShort;
+            this.pool = pool;
+        }
+
+        @Override
+        public void confirmed(long index) {
+            waits.whenApplied(index, this);
+        }
+
+        @Override
+        public void applied() {
+            if (Thread.currentThread().equals(caller)) {
+                appliedInCall = true;
+            } else {
+                executor.add(this);
+            }
+        }
+
+        /** Called by the calling thread when {@code readIndex} has returned. */
+        void readIndexReturned() {
+            caller = null;
+            if (appliedInCall) {
+                runOrSchedule();
+            }
+        }
+
+        void runOrSchedule() {
+            if (isShort()) {
+                run();
+            } else {
+                executor.execute(this);
+            }
+        }
+
+        @Override
+        public void timedOut() {
+            failed(DropReason.TIMEOUT);
+        }
+
+        @Override
+        public void failed(DropReason reason) {
+            (reason == DropReason.TIMEOUT ? slow : failed).add(1);
+            response.completeExceptionally(Proposals.failureOf(reason));
+        }
+
+        @Override
+        public boolean isShort() {
+            try {
+                return isShort.get();
+            } catch (StoreReplacedException e) {
+                return false;
+            } catch (RuntimeException | Error e) {
+                failMember(e);
+                return true;
+            }
+        }
+
+        @Override
+        public Executor pool() {
+            return pool;
+        }
+
+        @Override
+        public void run() {
+            if (response.isDone()) {
+                return;
+            }
+            try {
+                response.complete(read.get());
+            } catch (StoreReplacedException e) {
+                store.whenReadable().whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        executor.execute(this);
+                    } else {
+                        response.completeExceptionally(EtcdError.STOPPED.exception());
+                    }
+                });
+            } catch (EtcdException | SnapshotException expected) {
+                // a SnapshotException means that a stored key is too long for the snapshot format
+                response.completeExceptionally(expected);
+            } catch (RuntimeException | Error e) {
+                failMember(e);
+            }
+        }
+
+        private void failMember(Throwable cause) {
+            response.completeExceptionally(cause);
+            faults.fail(cause);
+        }
+
+        @Override
+        public void reject() {
+            response.completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+        }
+    }
+
+    /**
+     * Executes a long read of the local state on the pool for long reads.
+     *
+     * @param read the read; may throw an expected error
+     * @param <T> type of the result
+     * @return the result
+     */
+    public <T> CompletableFuture<T> readOnPool(Supplier<T> read) {
+        return read(false, read, () -> false);
+    }
+
+    /**
+     * Executes a task over the whole local store on the pool for maintenance.
+     *
+     * @param task the task; may throw an expected error
+     * @param <T> type of the result
+     * @return the result
+     */
+    public <T> CompletableFuture<T> runMaintenance(Supplier<T> task) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        executor.execute(new Attempt<>(response, task, () -> false, pools.maintenance()));
+        return response;
+    }
+
+    /** Executes the next part of a read that has already started, on the thread of the caller. */
+    public <T extends @Nullable Object> T continueRead(Supplier<T> part) {
+        try {
+            return part.get();
+        } catch (EtcdException | StoreReplacedException expected) {
+            throw expected;
+        } catch (RuntimeException | Error e) {
+            faults.fail(e);
+            throw e;
+        }
+    }
+
+    /** Completes when this member has applied every write that was acknowledged before the call. */
+    public CompletableFuture<Void> confirm() {
+        return read(true, () -> null, () -> true);
+    }
+}

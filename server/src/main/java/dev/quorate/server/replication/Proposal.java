@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
+
+/**
+ * A pending proposal and the future of its response. One object for both, because there is one per write.
+ *
+ * <p>The apply thread applies its entry while it builds a batch, and calls {@link #finish} once reads see that batch.
+ *
+ * @param <R> the response
+ */
+@API(status = API.Status.INTERNAL)
+public abstract class Proposal<R> extends CompletableFuture<R> {
+    final long id;
+    final long startNanos;
+
+    Proposal(long id, long startNanos) {
+        this.id = id;
+        this.startNanos = startNanos;
+    }
+
+    /** Completes the future with the outcome of the applied entry. */
+    public abstract void finish();
+}

@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.auth.Identity;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.Consensus.DropReason;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.Commands;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes commands, and matches committed entries with their pending proposals.
+ *
+ * <p>A command is encoded once. The apply thread of the proposing member takes the command from the pending proposal
+ * and does not decode the entry. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Proposals {
+    /**
+     * New requests are rejected while more committed entries than this are not applied. Source: etcd v3.7.1,
+     * {@code maxGapBetweenApplyAndCommitIndex}.
+     */
+    private static final long APPLY_LAG_MAX = 5000;
+
+    /** Higher limit for lease revocations, if they have priority. They reduce the load by deleting keys. */
+    private static final long PRIORITY_APPLY_LAG_MAX = 2 * APPLY_LAG_MAX;
+
+    /** Commands of the leader itself need the role {@code root}, but no auth revision. */
+    private static final Identity LEADER = new Identity("root", 0);
+
+    private final Consensus consensus;
+    private final RequestIds ids;
+    private final Clock clock;
+    private final int requestBytesMax;
+    private final boolean priorityRevoke;
+    private final long timeoutNanos;
+    private final LongFunction<EtcdException> timeoutCause;
+    private final RequestTimes times;
+    private final Metrics.Counter failed;
+    private final ConcurrentHashMap<Long, Proposal<?>> pending = new ConcurrentHashMap<>();
+    private volatile boolean stopped;
+
+    /** @param timeoutCause returns the error of a proposal that timed out, by the time at which it was made */
+    public Proposals(
+            Consensus consensus,
+            RequestIds ids,
+            MemberSettings settings,
+            LongFunction<EtcdException> timeoutCause,
+            RequestTimes times,
+            Environment environment) {
+        this.consensus = consensus;
+        this.ids = ids;
+        this.clock = environment.clock();
+        this.requestBytesMax = settings.requestBytesMax();
+        this.priorityRevoke = settings.leases().priorityRevoke();
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.requestTimeoutMillis());
+        this.timeoutCause = timeoutCause;
+        this.times = times;
+        this.failed = environment
+                .metrics()
+                .counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.");
+    }
+
+    /**
+     * Proposes a command.
+     *
+     * @param command the command
+     * @param <R> type of the response
+     * @return the response, once the command is applied
+     */
+    public <R> CompletableFuture<R> propose(Command<R> command) {
+        return propose(command, Identity.NONE);
+    }
+
+    /**
+     * Proposes a command of a user.
+     *
+     * @param command the command
+     * @param caller user whose permissions are checked when the command is applied
+     * @param <R> type of the response
+     * @return the response, once the command is applied
+     */
+    public <R> CompletableFuture<R> propose(Command<R> command, Identity caller) {
+        return propose(command, caller, ResponseMemory.UNLIMITED);
+    }
+
+    /** Proposes a command of a user, and counts its response in an account. */
+    public <R> CompletableFuture<R> propose(Command<R> command, Identity caller, ResponseMemory response) {
+        return propose(command, caller, response, consensus::propose);
+    }
+
+    /**
+     * Proposes a command of the member itself. Only the leader of the term may issue it, and no permissions are
+     * checked.
+     *
+     * @param command the command
+     * @param term term in which this member was the leader when it created the command
+     * @param <R> type of the response
+     * @return the response, once the command is applied; fails with {@code NOT_LEADER} if leadership was lost before
+     *     the command was appended to the log
+     */
+    public <R> CompletableFuture<R> proposeInTerm(Command<R> command, long term) {
+        return propose(
+                command,
+                LEADER,
+                ResponseMemory.UNLIMITED,
+                (encoded, listener) -> consensus.proposeInTerm(encoded, term, listener));
+    }
+
+    private <R> CompletableFuture<R> propose(
+            Command<R> command,
+            Identity caller,
+            ResponseMemory response,
+            BiConsumer<Bytes, Consensus.DropListener> log) {
+        if (stopped) {
+            return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
+        }
+        ConsensusStatus status = consensus.status();
+        if (status.commitIndex() > status.appliedIndex() + applyLagMax(command)) {
+            return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+        }
+        long id = ids.next();
+        Bytes encoded = Commands.encode(new CommandHeader(id, caller.user(), caller.revision()), command);
+        if (encoded.length() > requestBytesMax) {
+            return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
+        }
+        Proposal<R> proposal = new CommandProposal<>(id, command, clock.monotonicNanos(), response);
+        pending.put(id, proposal);
+        log.accept(encoded, reason -> drop(proposal, reason));
+        return proposal;
+    }
+
+    private long applyLagMax(Command<?> command) {
+        return priorityRevoke && command instanceof Command.LeaseRevoke ? PRIORITY_APPLY_LAG_MAX : APPLY_LAG_MAX;
+    }
+
+    /**
+     * Proposes a configuration change.
+     *
+     * @param type type of the change
+     * @param memberId member that is added, updated or removed
+     * @param context encoded attributes of the member
+     * @return the outcome, once the change is applied
+     */
+    public CompletableFuture<MembershipProposal.Outcome> proposeConfChange(
+            ConfChange.Type type, long memberId, Bytes context) {
+        if (stopped) {
+            return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
+        }
+        ConfChange change = new ConfChange(ids.next(), type, memberId, context);
+        MembershipProposal proposal = new MembershipProposal(change.id(), clock.monotonicNanos());
+        pending.put(change.id(), proposal);
+        consensus.changeMembership(change, reason -> drop(proposal, reason));
+        return proposal;
+    }
+
+    private void drop(Proposal<?> proposal, DropReason reason) {
+        pending.remove(proposal.id);
+        countFailure(proposal);
+        // The proposal has waited for a leader for the whole request timeout.
+        proposal.completeExceptionally(
+                reason == DropReason.NO_LEADER ? timeoutCause.apply(proposal.startNanos) : failureOf(reason));
+    }
+
+    private void countFailure(Proposal<?> proposal) {
+        failed.add(1);
+        if (proposal instanceof CommandProposal<?> command) {
+            times.dropped(command);
+        }
+    }
+
+    static RuntimeException failureOf(DropReason reason) {
+        return switch (reason) {
+            case NO_LEADER -> EtcdError.PROPOSAL_DROPPED.exception();
+            case NOT_LEADER -> EtcdError.NOT_LEADER.exception();
+            case OVERLOADED -> EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
+            case TIMEOUT -> EtcdError.TIMEOUT.exception();
+            case STOPPED -> EtcdError.STOPPED.exception();
+        };
+    }
+
+    /** Returns an id that no other request or proposal uses. */
+    public long nextId() {
+        return ids.next();
+    }
+
+    /**
+     * Removes and returns the pending proposal of a committed entry. Returns null if another member proposed the entry,
+     * or if the proposal expired.
+     */
+    public @Nullable Proposal<?> remove(long id) {
+        return pending.remove(id);
+    }
+
+    /** Returns the number of pending proposals. */
+    public int size() {
+        return pending.size();
+    }
+
+    /** Fails the proposals that exceeded the request timeout. Their entries may still be committed and applied. */
+    public void expire() {
+        long now = clock.monotonicNanos();
+        pending.forEach((id, proposal) -> {
+            if (now - proposal.startNanos > timeoutNanos && pending.remove(id, proposal)) {
+                countFailure(proposal);
+                proposal.completeExceptionally(timeoutCause.apply(proposal.startNanos));
+            }
+        });
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    /** Fails all pending and all future proposals. */
+    public void stop() {
+        stopped = true;
+        pending.forEach((id, proposal) -> {
+            if (pending.remove(id, proposal)) {
+                proposal.completeExceptionally(EtcdError.STOPPED.exception());
+            }
+        });
+    }
+}

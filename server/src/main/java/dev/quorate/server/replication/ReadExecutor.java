@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Executes reads whose read index is applied. Many reads become ready at once, on the apply thread or the Raft thread,
+ * which must not be blocked. So a single task executes all short reads one after the other. Each long read gets its own
+ * task, on another pool. Thread-safe.
+ */
+final class ReadExecutor {
+    /** Read to execute. Its methods never throw. */
+    interface Read {
+        /** Returns whether the read is short and served from memory. */
+        boolean isShort();
+
+        /** Returns the pool that executes the read if it is not short. */
+        Executor pool();
+
+        /** Executes the read. */
+        void run();
+
+        /** Fails the read because the pool is full or was shut down. */
+        void reject();
+    }
+
+    private final Executor shortReads;
+    private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pending = new AtomicInteger();
+
+    ReadExecutor(Executor shortReads) {
+        this.shortReads = shortReads;
+    }
+
+    /** Executes a read together with other reads that are ready. */
+    void add(Read read) {
+        reads.add(read);
+        if (pending.getAndIncrement() == 0) {
+            try {
+                shortReads.execute(() -> drain(true));
+            } catch (RejectedExecutionException e) {
+                drain(false);
+            }
+        }
+    }
+
+    private void drain(boolean accepted) {
+        int taken = pending.get();
+        while (taken != 0) {
+            for (Read read = reads.poll(); read != null; read = reads.poll()) {
+                if (!accepted) {
+                    read.reject();
+                } else if (read.isShort()) {
+                    read.run();
+                } else {
+                    execute(read);
+                }
+            }
+            taken = pending.addAndGet(-taken);
+        }
+    }
+
+    /** Executes a read in its own task. */
+    void execute(Read read) {
+        try {
+            read.pool().execute(read::run);
+        } catch (RejectedExecutionException e) {
+            read.reject();
+        }
+    }
+}

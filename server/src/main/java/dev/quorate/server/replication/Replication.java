@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.PeerCalls;
+import org.apiguardian.api.API;
+
+/**
+ * Access to the replicated log and to other members, shared by the services of one member.
+ *
+ * @param consensus the log
+ * @param proposals proposes commands and configuration changes
+ * @param reads executes reads, linearizable or not
+ * @param catchUp waits until committed entries are applied
+ * @param leaders tracks the leader
+ * @param calls calls other members
+ * @param connections reports which members are connected
+ */
+@API(status = API.Status.INTERNAL)
+public record Replication(
+        Consensus consensus,
+        Proposals proposals,
+        LinearizableReads reads,
+        ApplyCatchUp catchUp,
+        LeaderTracker leaders,
+        PeerCalls calls,
+        Connections connections) {}

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.runtime;
+
+import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.LeaseConfig;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.MonitoringConfig;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * Identity and configuration of a running member. Immutable.
+ *
+ * <p>The package-private methods are shortcuts into the groups of the configuration.
+ *
+ * @param clusterId id of the cluster, unsigned
+ * @param memberId id of the member, unsigned
+ * @param config configuration of the member
+ */
+@API(status = API.Status.INTERNAL)
+public record MemberSettings(long clusterId, long memberId, MemberConfig config) {
+    /**
+     * History that automatic compaction retains.
+     *
+     * @param byTime true to retain a duration, false to retain a number of revisions
+     * @param amount nanoseconds or revisions; 0 turns automatic compaction off
+     */
+    public record Retention(boolean byTime, long amount) {}
+
+    public String name() {
+        return config.name();
+    }
+
+    public List<String> clientUrls() {
+        return config.clients().publishedUrls();
+    }
+
+    public long heartbeatMillis() {
+        return config.consensus().heartbeatMillis();
+    }
+
+    public long electionMillis() {
+        return config.consensus().electionMillis();
+    }
+
+    public long requestTimeoutMillis() {
+        return config.consensus().requestTimeoutMillis();
+    }
+
+    public long quotaBytes() {
+        return config.service().quotaBytes();
+    }
+
+    public int requestBytesMax() {
+        return config.service().requestBytesMax();
+    }
+
+    public int txnOpsMax() {
+        return config.service().txnOpsMax();
+    }
+
+    public long watchProgressNanos() {
+        return config.service().watchProgressInterval().toNanos();
+    }
+
+    public LeaseConfig leases() {
+        return config.service().leases();
+    }
+
+    public boolean strictReconfigCheck() {
+        return config.cluster().strictReconfigCheck();
+    }
+
+    public int learnersMax() {
+        return config.cluster().learnersMax();
+    }
+
+    public AuthConfig auth() {
+        return config.service().auth();
+    }
+
+    public int bcryptCost() {
+        return auth().isBcryptCostValid() ? auth().bcryptCost() : AuthConfig.DEFAULTS.bcryptCost();
+    }
+
+    /** Returns whether the common name of a client certificate identifies a user. */
+    public boolean certificatesAreUsers() {
+        return config.clients().tls().settings().rules().clientsRequired();
+    }
+
+    public MonitoringConfig monitoring() {
+        return config.maintenance().monitoring();
+    }
+
+    public CorruptionConfig corruption() {
+        return config.maintenance().corruption();
+    }
+
+    public boolean stopsServingOnDefragmentation() {
+        return config.maintenance().stopServingOnDefragmentation();
+    }
+
+    public int compactionRows() {
+        return config.service().compaction().batchLimit();
+    }
+
+    public long compactionPauseNanos() {
+        return config.service().compaction().batchPause().toNanos();
+    }
+
+    public Retention retention() {
+        CompactionConfig compaction = config.service().compaction();
+        return new Retention(compaction.autoMode() == CompactionConfig.Mode.PERIODIC, compaction.autoRetention());
+    }
+}

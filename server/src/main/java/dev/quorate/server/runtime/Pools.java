@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.runtime;
+
+import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
+
+/**
+ * Executors of a member, one per kind of work, so that a task never waits behind tasks of a slower kind. Each has a
+ * bounded queue, and rejects tasks when that is full or the member has stopped.
+ *
+ * @param shortReads runs short reads that had to wait for a read index
+ * @param longReads runs large ranges and transactions, and signs tokens
+ * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
+ */
+@API(status = API.Status.INTERNAL)
+public record Pools(Executor shortReads, Executor longReads, Executor maintenance) {}

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.model.LeaseLeasesResponse;
+import dev.quorate.api.model.LeaseRevokeResponse;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.auth.AuthState;
+import dev.quorate.auth.Identity;
+import dev.quorate.auth.RequestRules;
+import dev.quorate.lease.Lessor;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.replication.ApplyCatchUp;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lease service with the permissions of a caller. Leases have no owner: the permissions for the keys of a lease decide.
+ * Thread-safe.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/v3_server.go}.
+ */
+final class CallerLeases implements Leases {
+    private final LeaseService leases;
+    private final Access access;
+    private final Lessor lessor;
+    private final ApplyCatchUp catchUp;
+
+    CallerLeases(LeaseService leases, Access access, Lessor lessor, ApplyCatchUp catchUp) {
+        this.leases = leases;
+        this.access = access;
+        this.lessor = lessor;
+        this.catchUp = catchUp;
+    }
+
+    @Override
+    public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+        return access.asUser(() -> leases.grant(request));
+    }
+
+    @Override
+    public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
+        return access.asUser(() -> leases.revoke(id)); // the keys are checked when the command is applied
+    }
+
+    @Override
+    public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
+        if (access.isOpen() || lessor.exists(id)) {
+            return access.checked((auth, caller) -> requireKeys(auth, caller, id, true), () -> leases.keepAlive(id));
+        }
+        // The grant of an unknown lease, and the puts of its keys, may be committed but not applied yet.
+        return catchUp.await()
+                .thenCompose(reached -> access.checked(
+                        (auth, caller) -> requireKeys(auth, caller, id, true), () -> leases.keepAlive(id)));
+    }
+
+    private void requireKeys(AuthState auth, Identity caller, long id, boolean write) {
+        Access.requireUser(caller);
+        RequestRules.requireKeys(auth, caller, lessor.keysOf(id), write);
+    }
+
+    @Override
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
+        CompletableFuture<LeaseTimeToLiveResponse> response = access.asUser(() -> leases.timeToLive(id, keys));
+        if (!keys) {
+            return response;
+        }
+        // The leader has answered, and may know more keys than this member.
+        return response.thenCompose(time -> access.checked(
+                (auth, caller) -> RequestRules.requireKeys(auth, caller, time.keys(), false),
+                () -> CompletableFuture.completedFuture(time)));
+    }
+
+    @Override
+    public CompletableFuture<LeaseLeasesResponse> leases() {
+        return access.checked(
+                (auth, caller) -> {
+                    Access.requireUser(caller);
+                    if (!auth.isAdmin(caller)) {
+                        lessor.list().forEach(id -> requireKeys(auth, caller, id, false));
+                    }
+                },
+                leases::leases);
+    }
+}

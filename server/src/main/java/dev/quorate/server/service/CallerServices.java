@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Health;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.inbound.Locks;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.recipe.Recipes;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.CallerMaintenance;
+import dev.quorate.server.access.CallerWatches;
+
+/** The services of a member with the permissions of one caller. Thread-safe. */
+final class CallerServices implements Services {
+    private final ServiceSet all;
+    private final Access access;
+    private final KvService kv;
+
+    CallerServices(ServiceSet all, Access access) {
+        this.all = all;
+        this.access = access;
+        kv = all.kv().as(access);
+    }
+
+    @Override
+    public Services as(Caller caller) {
+        return all.as(caller);
+    }
+
+    @Override
+    public Services asStream(Caller caller) {
+        return all.asStream(caller);
+    }
+
+    @Override
+    public Kv kv() {
+        return kv;
+    }
+
+    @Override
+    public Watches watches() {
+        return new CallerWatches(all.watches(), access, all.faults());
+    }
+
+    @Override
+    public Leases leases() {
+        return all.leases().as(access);
+    }
+
+    private Recipes recipes() {
+        return Recipes.of(kv, watches(), leases(), all.faults());
+    }
+
+    @Override
+    public Locks locks() {
+        return recipes().locks();
+    }
+
+    @Override
+    public Elections elections() {
+        return recipes().elections();
+    }
+
+    @Override
+    public Cluster cluster() {
+        return new CallerCluster(all.cluster(), access);
+    }
+
+    @Override
+    public Maintenance maintenance() {
+        return new CallerMaintenance(all.maintenance(), access);
+    }
+
+    @Override
+    public Auth auth() {
+        return all.auth().as(access);
+    }
+
+    @Override
+    public Health health() {
+        return all.health();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return all.memory();
+    }
+}

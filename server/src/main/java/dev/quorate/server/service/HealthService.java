@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.alarm.AlarmStore;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Health;
+import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.replication.LeaderTracker;
+import dev.quorate.server.replication.Replication;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+
+/** Health checks of etcd. Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/etcdhttp/health.go}. */
+@API(status = API.Status.INTERNAL)
+public final class HealthService implements Health {
+    private final KvService kv;
+    private final AlarmStore alarms;
+    private final Membership membership;
+    private final Consensus consensus;
+    private final LeaderTracker leaders;
+    private final long memberId;
+    private final Defragmentations defragmentations;
+    private final Supplier<List<String>> stalledWorkers;
+    private volatile Supplier<CompletableFuture<Boolean>> clientPortsOpen =
+            () -> CompletableFuture.completedFuture(true);
+
+    HealthService(
+            KvService kv,
+            MemberState state,
+            Replication replication,
+            long memberId,
+            Defragmentations defragmentations,
+            Supplier<List<String>> stalledWorkers) {
+        this.kv = kv;
+        this.alarms = state.alarms();
+        this.membership = state.membership();
+        this.consensus = replication.consensus();
+        this.leaders = replication.leaders();
+        this.memberId = memberId;
+        this.defragmentations = defragmentations;
+        this.stalledWorkers = stalledWorkers;
+    }
+
+    /** Sets the condition that the linearizable checks require besides their read. */
+    public void require(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
+        this.clientPortsOpen = clientPortsOpen;
+    }
+
+    @Override
+    public CompletableFuture<Check> check(String name) {
+        return switch (name) {
+            case "serializable_read" -> readCheck(name, true);
+            case "linearizable_read" -> readCheck(name, false);
+            case "data_corruption" ->
+                result(name, alarms.isActive(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : "");
+            case "non_learner" -> result(name, membership.isLearner(memberId) ? "not supported for learner" : "");
+            default -> throw new IllegalArgumentException("unknown health check " + name);
+        };
+    }
+
+    private static CompletableFuture<Check> result(String name, String failure) {
+        return CompletableFuture.completedFuture(new Check(name, failure));
+    }
+
+    private CompletableFuture<Check> readCheck(String name, boolean serializable) {
+        return probe(serializable).handle((done, failure) -> new Check(name, failure == null ? "" : textOf(failure)));
+    }
+
+    /** A serializable probe shows that the member is alive, a linearizable one that it serves clients. */
+    private CompletableFuture<?> probe(boolean serializable) {
+        CompletableFuture<?> read = kv.read(RangeRequest.builder(KeyRange.single(Bytes.EMPTY))
+                .keysOnly(true)
+                .limit(1)
+                .serializable(serializable)
+                .build());
+        if (serializable) {
+            return read;
+        }
+        return read.thenCompose(done -> clientPortsOpen.get()).thenAccept(open -> {
+            if (!open) {
+                throw new IllegalStateException("the client ports are not open yet");
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<String> health(boolean serializable, Set<String> excludedAlarms) {
+        for (AlarmMember alarm : alarms.get(AlarmType.NONE)) {
+            if (!excludedAlarms.contains(alarm.alarm().name())) {
+                String name = alarm.alarm() == AlarmType.UNRECOGNIZED
+                        ? "UNKNOWN"
+                        : alarm.alarm().name();
+                return CompletableFuture.completedFuture("ALARM " + name);
+            }
+        }
+        List<String> stalled = stalledWorkers();
+        if (!stalled.isEmpty()) { // before the read, which could block forever on a stalled worker
+            return CompletableFuture.completedFuture("STALLED WORKERS:" + String.join(",", stalled));
+        }
+        if (!serializable && consensus.status().leaderId() == 0) {
+            return CompletableFuture.completedFuture("RAFT NO LEADER");
+        }
+        return probe(serializable).handle((done, failure) -> failure == null ? "" : "RANGE ERROR:" + textOf(failure));
+    }
+
+    private static String textOf(Throwable failure) {
+        return FailureText.of(EtcdException.causeOf(failure));
+    }
+
+    @Override
+    public List<String> stalledWorkers() {
+        return stalledWorkers.get();
+    }
+
+    @Override
+    public boolean hasLeader() {
+        return consensus.status().leaderId() != 0;
+    }
+
+    @Override
+    public Optional<Duration> leaderUptime() {
+        return leaders.leaderUptime();
+    }
+
+    @Override
+    public boolean isLearner() {
+        return membership.isLearner(memberId);
+    }
+
+    @Override
+    public Runnable whenLeaderLost(Runnable then) {
+        return leaders.whenLost(then);
+    }
+
+    @Override
+    public void whenServingChanges(Consumer<Boolean> listener) {
+        defragmentations.whenServingChanges(listener);
+    }
+
+    @Override
+    public String clusterVersion() {
+        String version = membership.clusterVersion();
+        return version.isEmpty() ? "not_decided" : version;
+    }
+
+    @Override
+    public String storageVersion() {
+        return membership.storageVersion();
+    }
+}

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.alarm.Quota;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.model.LeaseLeasesResponse;
+import dev.quorate.api.model.LeaseRevokeResponse;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.lease.LeaseTime;
+import dev.quorate.lease.Lessor;
+import dev.quorate.lease.Renewal;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.raft.spi.PeerCallNames;
+import dev.quorate.schema.Command;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.apply.KeyMemory;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.replication.ApplyCatchUp;
+import dev.quorate.server.replication.LeaderCalls;
+import dev.quorate.server.replication.LeaderTracker;
+import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.PeerErrorMessages;
+import dev.quorate.server.replication.Proposals;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.Headers;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves requests on leases. Grants and revokes are proposals. Renewals and remaining TTLs are answered by the leader,
+ * so other members forward them. Thread-safe.
+ */
+final class LeaseService implements Leases {
+    private final Lessor lessor;
+    private final Proposals proposals;
+    private final Access access;
+    private final LeaderCalls leader;
+    private final ApplyCatchUp catchUp;
+    private final LinearizableReads reads;
+    private final PauseDetector pauseDetector;
+    private final Headers headers;
+    private final MvccStore store;
+    private final LeaderTracker leaders;
+    private final KvService.QuotaAlarmer quota;
+    private final KeyMemory keyMemory;
+    private final Clock clock;
+    private final boolean fastKeepAlive;
+
+    /**
+     * Parts that route a request to the leader.
+     *
+     * @param calls forwards calls to the leader
+     * @param pauseDetector confirms that this member still leads
+     * @param fastKeepAlive whether the leader renews a lease that it knows before it has applied all committed entries
+     */
+    record Leadership(LeaderCalls calls, PauseDetector pauseDetector, boolean fastKeepAlive) {}
+
+    LeaseService(
+            MemberState state,
+            Replication replication,
+            Leadership leadership,
+            KvService.QuotaAlarmer quota,
+            Headers headers,
+            Clock clock,
+            Access access) {
+        this.access = access;
+        this.store = state.store();
+        this.leaders = replication.leaders();
+        this.lessor = state.lessor();
+        this.proposals = replication.proposals();
+        this.catchUp = replication.catchUp();
+        this.reads = replication.reads();
+        this.headers = headers;
+        this.leader = leadership.calls();
+        this.pauseDetector = leadership.pauseDetector();
+        this.fastKeepAlive = leadership.fastKeepAlive();
+        this.quota = quota;
+        this.keyMemory = state.support().memory();
+        this.clock = clock;
+    }
+
+    private LeaseService(LeaseService shared, Access access) {
+        this.access = access;
+        this.store = shared.store;
+        this.leaders = shared.leaders;
+        this.lessor = shared.lessor;
+        this.proposals = shared.proposals;
+        this.catchUp = shared.catchUp;
+        this.reads = shared.reads;
+        this.headers = shared.headers;
+        this.leader = shared.leader;
+        this.pauseDetector = shared.pauseDetector;
+        this.fastKeepAlive = shared.fastKeepAlive;
+        this.quota = shared.quota;
+        this.keyMemory = shared.keyMemory;
+        this.clock = shared.clock;
+    }
+
+    /** Returns the same service with the permissions of a caller. */
+    Leases as(Access caller) {
+        return new CallerLeases(new LeaseService(this, caller), caller, lessor, catchUp);
+    }
+
+    @Override
+    public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+        CompletableFuture<LeaseGrantResponse> rejection = quota.rejectIfExceeded(Quota.costOfLease());
+        if (rejection != null) {
+            return rejection;
+        }
+        long id = request.id();
+        while (id == 0) {
+            id = proposals.nextId() & Long.MAX_VALUE;
+        }
+        Command.LeaseGrant grant = new Command.LeaseGrant(new LeaseGrantRequest(request.ttlSeconds(), id));
+        return keyMemory.admitLease(access, () -> access.propose(grant));
+    }
+
+    @Override
+    public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
+        return access.propose(new Command.LeaseRevoke(id));
+    }
+
+    @Override
+    public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
+        // Read before the renewal: at a later revision the lease may be revoked already.
+        ResponseHeader header = header();
+        return leader.run(new LeaderCalls.Task<>(
+                        () -> renewLocally(id),
+                        PeerCallNames.KEEP_ALIVE,
+                        PeerMessages.encodeKeepAliveRequest(id),
+                        PeerMessages::decodeKeepAliveResponse,
+                        text -> text.contains(PeerErrorMessages.LEASE_NOT_FOUND)
+                                ? Optional.of(CompletableFuture.completedFuture(0L))
+                                : Optional.empty(),
+                        true))
+                .thenApply(ttl -> new LeaseKeepAliveResponse(header, id, ttl));
+    }
+
+    /**
+     * Renews a lease if this member is the primary lessor. Returns the TTL in seconds, or 0 if the lease does not
+     * exist. Fails with {@code NOT_PRIMARY_LESSOR} on other members.
+     */
+    CompletableFuture<Long> renewLocally(long id) {
+        return pauseDetector.confirmLeader().thenCompose(leads -> {
+            if (!leads) {
+                return CompletableFuture.failedFuture(EtcdError.NOT_PRIMARY_LESSOR.exception());
+            }
+            // The grant of an unknown lease may be committed but not applied yet.
+            return fastKeepAlive && lessor.exists(id)
+                    ? renew(id)
+                    : catchUp.await().thenCompose(reached -> renew(id));
+        });
+    }
+
+    private CompletableFuture<Long> renew(long id) {
+        Renewal renewal = lessor.renew(id, clock.monotonicNanos());
+        return switch (renewal.outcome()) {
+            case RENEWED -> CompletableFuture.completedFuture(renewal.ttlSeconds());
+            case NOT_FOUND -> CompletableFuture.completedFuture(0L);
+            case NOT_PRIMARY -> CompletableFuture.failedFuture(EtcdError.NOT_PRIMARY_LESSOR.exception());
+            case EXPIRED -> {
+                CompletableFuture<Void> ended = new CompletableFuture<>();
+                lessor.whenRevoked(id, () -> ended.complete(null));
+                yield ended.thenCompose(over -> renew(id));
+            }
+            // A renewal restores the full TTL, so the checkpoint must be reset before.
+            case CHECKPOINTED ->
+                proposals
+                        .proposeInTerm(
+                                new Command.LeaseCheckpoint(List.of(new Command.Checkpoint(id, 0))),
+                                leaders.primaryTerm())
+                        .thenCompose(reset -> renew(id));
+        };
+    }
+
+    @Override
+    public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
+        return leader.run(new LeaderCalls.Task<>(
+                        () -> timeToLiveLocally(id, keys),
+                        PeerCallNames.TIME_TO_LIVE,
+                        PeerMessages.encodeTimeToLiveRequest(id, keys),
+                        answer -> Optional.of(PeerMessages.decodeTimeToLiveResponse(answer)),
+                        text -> text.contains(PeerErrorMessages.LEASE_NOT_FOUND)
+                                ? Optional.of(CompletableFuture.completedFuture(Optional.empty()))
+                                : Optional.empty(),
+                        true))
+                .thenApply(time -> time.map(known -> new LeaseTimeToLiveResponse(
+                                header(), id, known.ttlSeconds(), known.grantedTtlSeconds(), known.keys()))
+                        .orElseGet(() -> new LeaseTimeToLiveResponse(header(), id, -1, 0, List.of())));
+    }
+
+    /**
+     * Returns the remaining TTL of a lease if this member is the primary lessor. Fails with {@code LEADER_CHANGED} if
+     * it is demoted meanwhile.
+     */
+    CompletableFuture<Optional<LeaseTime>> timeToLiveLocally(long id, boolean keys) {
+        return reads.confirm().thenApply(confirmed -> {
+            boolean before = lessor.isPrimary();
+            LeaseTime time = lessor.timeToLive(id, clock.monotonicNanos(), keys);
+            if (time != null && !(before && lessor.isPrimary())) {
+                throw EtcdError.LEADER_CHANGED.exception();
+            }
+            return Optional.ofNullable(time);
+        });
+    }
+
+    @Override
+    public CompletableFuture<LeaseLeasesResponse> leases() {
+        return CompletableFuture.completedFuture(new LeaseLeasesResponse(header(), lessor.list()));
+    }
+
+    private ResponseHeader header() {
+        return headers.at(store.revision());
+    }
+}

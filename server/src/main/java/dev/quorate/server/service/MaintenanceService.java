@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.alarm.AlarmStore;
+import dev.quorate.alarm.Quota;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmRequest;
+import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.DowngradeAction;
+import dev.quorate.api.model.DowngradeResponse;
+import dev.quorate.api.model.EtcdVersion;
+import dev.quorate.api.model.HashKvResponse;
+import dev.quorate.api.model.HashResponse;
+import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.membership.Membership;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.schema.Command;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.replication.LeaderTransfers;
+import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.Proposals;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Headers;
+import dev.quorate.server.runtime.Stopwatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apiguardian.api.API;
+
+/** Serves alarms, status, hashes, defragmentation, snapshots, leadership transfers and downgrades. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class MaintenanceService implements Maintenance {
+    private final StorageEngine engine;
+    private final MvccStore store;
+    private final Membership membership;
+    private final AlarmStore alarms;
+    private final Proposals proposals;
+    private final Consensus consensus;
+    private final Headers headers;
+    private final Quota quota;
+    private final Executor pool;
+    private final LinearizableReads reads;
+    private final Stopwatch hashes;
+    private final Stopwatch revisionHashes;
+    private final Stopwatch defragmentationTimes;
+    private final Defragmentations defragmentations;
+    private final SnapshotSender snapshots;
+    private final LeaderTransfers transfers;
+    private final Downgrades downgrades;
+
+    MaintenanceService(
+            MemberState state,
+            Replication replication,
+            LeaderTransfers transfers,
+            Headers headers,
+            Defragmentations defragmentations,
+            Environment environment) {
+        Clock clock = environment.clock();
+        Metrics metrics = environment.metrics();
+        this.engine = state.engine();
+        this.store = state.store();
+        this.membership = state.membership();
+        this.alarms = state.alarms();
+        this.proposals = replication.proposals();
+        this.consensus = replication.consensus();
+        this.headers = headers;
+        this.quota = state.support().quota();
+        this.pool = environment.pools().maintenance();
+        this.reads = replication.reads();
+        this.transfers = transfers;
+        this.defragmentations = defragmentations;
+        this.downgrades = new Downgrades(
+                state.membership(), replication, () -> headers.at(state.store().revision()));
+        this.snapshots = new SnapshotSender(state, replication.reads(), environment);
+        hashes = new Stopwatch(
+                clock,
+                metrics,
+                "etcd_mvcc_hash_duration_seconds",
+                "The latency distribution of storage hash operation.",
+                Metrics.exponentialBuckets(0.01, 2, 15));
+        revisionHashes = new Stopwatch(
+                clock,
+                metrics,
+                "etcd_mvcc_hash_rev_duration_seconds",
+                "The latency distribution of storage hash by revision operation.",
+                Metrics.exponentialBuckets(0.01, 2, 15));
+        defragmentationTimes = new Stopwatch(
+                clock,
+                metrics,
+                "etcd_disk_backend_defrag_duration_seconds",
+                "The latency distribution of backend defragmentation.",
+                Metrics.exponentialBuckets(0.1, 2, 13));
+        metrics.gauge(
+                "etcd_disk_defrag_inflight",
+                "Whether or not defrag is active on the member. 1 means active, 0 means not.",
+                () -> defragmentations.isRunning() ? 1 : 0);
+    }
+
+    @Override
+    public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+        return proposals
+                .<AlarmResponse>propose(new Command.Alarm(request))
+                .thenApply(response -> new AlarmResponse(headers.at(store.revision()), response.alarms()));
+    }
+
+    public CompletableFuture<AlarmResponse> activate(AlarmType type) {
+        return alarm(new AlarmRequest(AlarmAction.ACTIVATE, headers.memberId(), type));
+    }
+
+    @Override
+    public CompletableFuture<StatusResponse> status() {
+        ConsensusStatus raft = consensus.status();
+        List<String> errors = new ArrayList<>();
+        if (raft.leaderId() == 0) {
+            errors.add(EtcdError.NO_LEADER.text());
+        }
+        for (AlarmMember alarm : alarms.get(AlarmType.NONE)) {
+            errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarm());
+        }
+        long size = engine.sizeOnDisk();
+        return CompletableFuture.completedFuture(new StatusResponse(
+                headers.at(store.revision()),
+                EtcdVersion.SERVER,
+                size,
+                Math.min(size, engine.sizeInUse()),
+                quota.limitBytes(),
+                raft.leaderId(),
+                raft.commitIndex(),
+                raft.term(),
+                raft.appliedIndex(),
+                errors,
+                membership.isLearner(headers.memberId()),
+                membership.storageVersion(),
+                membership.downgrade()));
+    }
+
+    @Override
+    public CompletableFuture<HashResponse> hash() {
+        return reads.runMaintenance(() -> {
+            HashResponse response = hashes.time(store::hash);
+            return new HashResponse(headers.at(response.header().revision()), response.hash());
+        });
+    }
+
+    @Override
+    public CompletableFuture<HashKvResponse> hashKv(long revision) {
+        return reads.runMaintenance(() -> {
+            HashKvResponse response = revisionHashes.time(() -> store.hashKv(revision));
+            return new HashKvResponse(
+                    headers.at(response.header().revision()),
+                    response.hash(),
+                    response.compactRevision(),
+                    response.hashRevision());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> defragment() {
+        return CompletableFuture.runAsync(
+                () -> defragmentations.run(() -> defragmentationTimes.time(() -> {
+                    engine.compact();
+                    return true;
+                })),
+                pool);
+    }
+
+    @Override
+    public CompletableFuture<SnapshotStream> snapshot() {
+        return snapshots.open();
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long targetId) {
+        return transfers.move(targetId);
+    }
+
+    @Override
+    public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
+        return downgrades.run(action, version);
+    }
+}

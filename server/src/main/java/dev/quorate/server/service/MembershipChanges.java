@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.Member;
+import dev.quorate.membership.Membership;
+import dev.quorate.membership.StartedQuorum;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.MemberProgress;
+import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.replication.ApplyCatchUp;
+import dev.quorate.server.replication.Connections;
+import dev.quorate.server.replication.Proposals;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.runtime.MemberSettings;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates and proposes configuration changes.
+ *
+ * <p>The member that receives the request rejects changes that could cost the cluster its quorum, based on its own view
+ * of the cluster (strict reconfiguration check). Changes that are invalid in any case are rejected when they are
+ * applied. Thread-safe.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}.
+ */
+final class MembershipChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
+
+    /** Minimum duration after which a connection counts as healthy. */
+    private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A learner is ready for promotion when it has replicated this share of the leader's log. */
+    private static final double READY_RATIO = 0.9;
+
+    private final Membership membership;
+    private final Consensus consensus;
+    private final Proposals proposals;
+    private final Connections connections;
+    private final AsyncDelays delays;
+    private final ApplyCatchUp catchUp;
+    private final long memberId;
+    private final boolean strict;
+
+    MembershipChanges(Membership membership, Replication replication, AsyncDelays delays, MemberSettings settings) {
+        this.membership = membership;
+        this.consensus = replication.consensus();
+        this.proposals = replication.proposals();
+        this.connections = replication.connections();
+        this.catchUp = replication.catchUp();
+        this.delays = delays;
+        this.memberId = settings.memberId();
+        this.strict = settings.strictReconfigCheck();
+    }
+
+    CompletableFuture<List<Member>> add(Member member) {
+        EtcdException error = strict ? validateAdd(member) : null;
+        return error != null
+                ? rejected("rejecting member add request", member.id(), error)
+                : propose(
+                        member.learner() ? ConfChange.Type.ADD_LEARNER_NODE : ConfChange.Type.ADD_NODE,
+                        member.id(),
+                        MemberRecords.encode(member));
+    }
+
+    private @Nullable EtcdException validateAdd(Member member) {
+        List<Member> voters = membership.voters();
+        if (!member.learner() && !StartedQuorum.mayAdd(voters)) {
+            return EtcdError.MEMBER_NOT_ENOUGH_STARTED.exception();
+        }
+        // The new member counts as not connected. A cluster of one member can always grow.
+        boolean healthy = voters.size() == 1
+                || connections.countConnectedFor(voters, HEALTHY_NANOS) >= Connections.quorum(voters.size() + 1);
+        return healthy ? null : EtcdError.UNHEALTHY.exception();
+    }
+
+    CompletableFuture<List<Member>> remove(long id) {
+        EtcdException error = strict ? validateRemove(id) : null;
+        return error != null
+                ? rejected("rejecting member remove request", id, error)
+                : propose(ConfChange.Type.REMOVE_NODE, id, Bytes.EMPTY);
+    }
+
+    private @Nullable EtcdException validateRemove(long id) {
+        if (membership.isLearner(id)) {
+            return null;
+        }
+        List<Member> voters = membership.voters();
+        if (!StartedQuorum.mayRemove(voters, id)) {
+            return EtcdError.MEMBER_NOT_ENOUGH_STARTED.exception();
+        }
+        if (id != memberId && !connections.isConnected(id)) {
+            return null; // a member that is not connected does not contribute to the active quorum
+        }
+        int connected = connections.countConnectedFor(voters, HEALTHY_NANOS);
+        return connected - 1 < Connections.quorum(voters.size() - 1) ? EtcdError.UNHEALTHY.exception() : null;
+    }
+
+    CompletableFuture<List<Member>> update(long id, List<String> peerUrls) {
+        Member member = new Member(id, "", peerUrls, List.of(), false);
+        return propose(ConfChange.Type.UPDATE_NODE, id, MemberRecords.encode(member));
+    }
+
+    /**
+     * Checks whether a learner may become a voter.
+     *
+     * @return fails with {@code NOT_LEADER} unless this member is the leader
+     */
+    CompletableFuture<Void> checkPromotion(long id) {
+        return catchUp.await().thenCompose(reached -> consensus.progress()).thenCompose(progress -> {
+            EtcdException error = validatePromote(id, progress);
+            if (error == null) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return error.is(EtcdError.NOT_LEADER)
+                    ? CompletableFuture.failedFuture(error)
+                    : rejected("rejecting member promote request", id, error);
+        });
+    }
+
+    /** Proposes a promotion that the leader has checked. */
+    CompletableFuture<List<Member>> promote(long id) {
+        Member learner = new Member(id, "", List.of(), List.of(), false);
+        return propose(
+                ConfChange.Type.ADD_NODE, id, MemberRecords.encodeContext(new MemberRecords.Context(learner, true)));
+    }
+
+    private @Nullable EtcdException validatePromote(long id, List<MemberProgress> progress) {
+        if (progress.isEmpty()) {
+            return EtcdError.NOT_LEADER.exception();
+        }
+        MemberProgress own = of(memberId, progress);
+        MemberProgress learner = of(id, progress);
+        if (learner == null) {
+            return EtcdError.MEMBER_NOT_FOUND.exception();
+        }
+        if (own != null && (double) learner.matchIndex() / own.matchIndex() < READY_RATIO) {
+            return EtcdError.LEARNER_NOT_READY.exception();
+        }
+        return strict && !StartedQuorum.mayPromote(membership.voters())
+                ? EtcdError.MEMBER_NOT_ENOUGH_STARTED.exception()
+                : null;
+    }
+
+    private static @Nullable MemberProgress of(long id, List<MemberProgress> progress) {
+        return progress.stream()
+                .filter(member -> member.memberId() == id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private <T> CompletableFuture<T> rejected(String message, long id, EtcdException error) {
+        LOG.atWarn()
+                .addKeyValue("local-member-id", Long.toHexString(memberId))
+                .addKeyValue("requested-member-id", Long.toHexString(id))
+                .addKeyValue("error", error.getMessage())
+                .log(message);
+        return CompletableFuture.failedFuture(error);
+    }
+
+    private CompletableFuture<List<Member>> propose(ConfChange.Type type, long id, Bytes context) {
+        return proposals
+                .proposeConfChange(type, id, context)
+                .thenCompose(outcome -> awaitRaftApplied(outcome.index()).thenCompose(known -> {
+                    EtcdException error = outcome.error();
+                    if (error != null) {
+                        return CompletableFuture.failedFuture(error);
+                    }
+                    LOG.atInfo()
+                            .addKeyValue("local-member-id", Long.toHexString(memberId))
+                            .addKeyValue("raft-conf-change", type)
+                            .addKeyValue("raft-conf-change-node-id", Long.toHexString(id))
+                            .log("applied a configuration change through raft");
+                    return CompletableFuture.completedFuture(outcome.members());
+                }));
+    }
+
+    /**
+     * Waits until the Raft node has recorded the change as applied. Until then it would drop the next configuration
+     * change.
+     */
+    private CompletableFuture<Void> awaitRaftApplied(long index) {
+        return delays.until(() -> consensus.status().appliedIndex() >= index || proposals.isStopped());
+    }
+}

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Delegate;
+import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Health;
+import dev.quorate.api.inbound.Locks;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.security.TokenSigner;
+import dev.quorate.membership.Membership;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.recipe.Recipes;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.AccessControl;
+import dev.quorate.server.access.AuthService;
+import dev.quorate.server.access.Logins;
+import dev.quorate.server.access.PasswordChecks;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.replication.LeaderCalls;
+import dev.quorate.server.replication.LeaderTransfers;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Headers;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.watch.WatchHub;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+
+/**
+ * The services of a member, and the periodic tasks that belong to them.
+ *
+ * <p>Used directly, the services have all permissions. That is how the member itself and programs that embed it use
+ * them. Transports use {@link #as} and {@link #asStream}.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ServiceSet implements Services, Delegate.Source {
+    public final Replication replication;
+    public final AsyncDelays delays;
+    public final PauseDetector pauseDetector;
+    public final LeaseRevoker revoker;
+    public final VersionMonitor versions;
+    public final LeaderTransfers transfers;
+    private final WatchHub watches;
+    private final KvService kv;
+    private final MaintenanceService maintenance;
+    private final LeaseService leases;
+    private final Recipes recipes;
+    private final Promotions promotions;
+    private final ClusterService cluster;
+    public final HealthService health;
+    private final AuthService auth;
+    private final PasswordChecks passwords;
+    public final AccessControl accessControl;
+    private final FaultHandler faults;
+    private final MemoryBudget memory;
+
+    /** Services of all clients while authentication is disabled. */
+    private final CallerServices anonymous;
+
+    public ServiceSet(
+            MemberState state,
+            Replication replication,
+            Headers headers,
+            WatchHub watches,
+            MemberSettings settings,
+            Environment environment,
+            Supplier<List<String>> stalledWorkers) {
+        Clock clock = environment.clock();
+        accessControl = AccessControl.of(state, replication, settings, environment);
+        faults = environment.faults();
+        memory = environment.memory();
+        Access all = accessControl.of(Caller.TRUSTED);
+        Membership membership = state.membership();
+        this.replication = replication;
+        this.watches = watches;
+        delays = new AsyncDelays(environment.timer());
+        pauseDetector = new PauseDetector(
+                clock,
+                replication.reads()::confirm,
+                () -> replication.consensus().status().isLeader(),
+                settings.heartbeatMillis());
+        revoker = new LeaseRevoker(state.lessor(), replication, pauseDetector, environment);
+        versions = new VersionMonitor(membership, replication, environment.faults(), settings);
+        transfers = new LeaderTransfers(membership, replication, delays, clock, settings);
+        LeaderCalls leader = new LeaderCalls(membership, replication, delays, clock, settings);
+        Defragmentations defragmentations = new Defragmentations(settings.stopsServingOnDefragmentation());
+        maintenance = new MaintenanceService(state, replication, transfers, headers, defragmentations, environment);
+        KvService.QuotaAlarmer quota =
+                new KvService.QuotaAlarmer(state.support().quota(), maintenance);
+        state.store().whenDeferredReadFails(faults::fail);
+        kv = new KvService(state, replication, headers, quota, settings, all);
+        leases = new LeaseService(
+                state,
+                replication,
+                new LeaseService.Leadership(
+                        leader, pauseDetector, settings.leases().fastKeepAlive()),
+                quota,
+                headers,
+                clock,
+                all);
+        recipes = Recipes.of(kv, watches, leases, environment.faults());
+        MembershipChanges changes = new MembershipChanges(membership, replication, delays, settings);
+        promotions =
+                new Promotions(membership, changes, leader, accessControl, settings.memberId(), environment.metrics());
+        cluster = new ClusterService(membership, changes, replication.reads(), promotions, headers, clock);
+        health = new HealthService(kv, state, replication, settings.memberId(), defragmentations, stalledWorkers);
+        passwords = PasswordChecks.of(environment.credentials(), settings.bcryptCost(), environment.metrics());
+        auth = authService(state, headers, environment, all);
+        anonymous = new CallerServices(this, accessControl.of(Caller.client("", "", "")));
+        if (state.auth().state().enabled()) {
+            passwords.warmUp();
+        }
+    }
+
+    private AuthService authService(MemberState state, Headers headers, Environment environment, Access access) {
+        Credentials credentials = environment.credentials();
+        TokenSigner signer = credentials == null ? null : credentials.signer();
+        Logins logins = new Logins(state.auth(), replication, passwords, signer, environment.clock());
+        MvccStore store = state.store();
+        return new AuthService(
+                state.auth(), replication.reads(), passwords, logins, () -> headers.at(store.revision()), access);
+    }
+
+    /** Rejects new requests and fails pending ones. */
+    public void stop() {
+        replication.proposals().stop();
+        passwords.stop();
+    }
+
+    /** Returns the services that handle calls from other members. */
+    public PeerCallHandlers.HandlerServices handlerServices() {
+        return new PeerCallHandlers.HandlerServices(
+                promotions, leases, replication.catchUp(), maintenance, replication.reads());
+    }
+
+    @Override
+    public Services as(Caller caller) {
+        return caller.trusted() || accessControl.authenticator().state().enabled() ? asStream(caller) : anonymous;
+    }
+
+    @Override
+    public Services asStream(Caller caller) {
+        return caller.equals(Caller.TRUSTED) ? this : new CallerServices(this, accessControl.of(caller));
+    }
+
+    @Override
+    public Delegate delegateOf(Caller caller) {
+        return new CallerDelegate(this, caller);
+    }
+
+    FaultHandler faults() {
+        return faults;
+    }
+
+    @Override
+    public KvService kv() {
+        return kv;
+    }
+
+    @Override
+    public WatchHub watches() {
+        return watches;
+    }
+
+    @Override
+    public LeaseService leases() {
+        return leases;
+    }
+
+    @Override
+    public Locks locks() {
+        return recipes.locks();
+    }
+
+    @Override
+    public Elections elections() {
+        return recipes.elections();
+    }
+
+    @Override
+    public ClusterService cluster() {
+        return cluster;
+    }
+
+    @Override
+    public Maintenance maintenance() {
+        return maintenance;
+    }
+
+    /** Returns the maintenance service, with the methods that are not part of its API. */
+    public MaintenanceService alarms() {
+        return maintenance;
+    }
+
+    @Override
+    public AuthService auth() {
+        return auth;
+    }
+
+    @Override
+    public Health health() {
+        return health;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
+    }
+}

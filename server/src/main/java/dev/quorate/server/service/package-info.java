@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/**
+ * The services for keys, leases, members, maintenance and health, their periodic tasks, and the calls from other
+ * members.
+ *
+ * <p>Starting point: {@link dev.quorate.server.service.ServiceSet}. A write passes {@code KvService}, {@code Proposals}
+ * and {@code Applier}, in this order.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver}.
+ */
+@NullMarked
+package dev.quorate.server.service;
+
+import org.jspecify.annotations.NullMarked;

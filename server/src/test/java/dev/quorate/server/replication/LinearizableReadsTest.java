@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.mvcc.LeaseAttachments;
+import dev.quorate.mvcc.MvccStore;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Pools;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import org.junit.jupiter.api.Test;
+
+/** Thread on which a read runs, and its order relative to the Raft mailbox. */
+class LinearizableReadsTest {
+    private final List<String> events = new ArrayList<>();
+    private final Queue<Runnable> shortReads = new ArrayDeque<>();
+    private final Queue<Runnable> longReads = new ArrayDeque<>();
+    private final Queue<Runnable> maintenance = new ArrayDeque<>();
+    private final List<Throwable> failures = new ArrayList<>();
+    private final AppliedWaits waits = new AppliedWaits(4 * AppliedWaits.INTERVAL_MILLIS);
+    private boolean confirms = true;
+    private final Queue<Consensus.ReadIndexListener> pendingReadIndexes = new ArrayDeque<>();
+    private final Consensus log = (Consensus) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Consensus.class}, (proxy, method, arguments) -> {
+                readIndex((Consensus.ReadIndexListener) arguments[0]);
+                return null;
+            });
+
+    /** The calling thread processes the mailbox of the Raft node inside this call, which may confirm the read. */
+    private void readIndex(Consensus.ReadIndexListener listener) {
+        events.add("mailbox begins");
+        if (confirms) {
+            listener.confirmed(1);
+        } else {
+            pendingReadIndexes.add(listener);
+        }
+        events.add("mailbox ends");
+    }
+
+    private final LinearizableReads reads = new LinearizableReads(
+            log,
+            waits,
+            MvccStore.open(new MapStorageEngine(Buckets.ALL), LeaseAttachments.NONE),
+            new Environment(
+                    new Clock() {
+                        @Override
+                        public long monotonicNanos() {
+                            return 0;
+                        }
+
+                        @Override
+                        public long wallMillis() {
+                            return 0;
+                        }
+                    },
+                    Metrics.NONE,
+                    new ScheduledThreadPoolExecutor(0),
+                    new Pools(shortReads::add, longReads::add, maintenance::add),
+                    null,
+                    null,
+                    null,
+                    failures::add,
+                    MemoryBudget.ofJvm()));
+
+    private CompletableFuture<Boolean> read() {
+        return reads.read(true, () -> events.add("read"), () -> true);
+    }
+
+    @Test
+    void readsOnTheCallingThreadAfterReadIndexHasReturned() {
+        waits.advance(1);
+        assertThat(read()).isCompletedWithValue(true);
+        assertThat(events).containsExactly("mailbox begins", "mailbox ends", "read");
+        assertThat(shortReads).isEmpty();
+    }
+
+    @Test
+    void readsOnThePoolIfConfirmedLater() {
+        waits.advance(1);
+        confirms = false;
+        CompletableFuture<Boolean> answer = read();
+        pendingReadIndexes.remove().confirmed(1); // by the same thread, which processes the mailbox for another request
+        assertThat(answer).isNotDone();
+        shortReads.remove().run();
+        assertThat(answer).isCompletedWithValue(true);
+    }
+
+    @Test
+    void readsOnThePoolIfTheIndexIsAppliedLater() {
+        CompletableFuture<Boolean> answer = read();
+        waits.advance(1);
+        assertThat(answer).isNotDone();
+        shortReads.remove().run();
+        assertThat(answer).isCompletedWithValue(true);
+    }
+
+    @Test
+    void eachKindOfTaskCompletesWhileSlowerKindsWait() {
+        CompletableFuture<Boolean> hash = reads.runMaintenance(() -> true);
+        CompletableFuture<Boolean> range = reads.read(true, () -> true, () -> false);
+        CompletableFuture<Boolean> get = read();
+        waits.advance(1);
+
+        shortReads.remove().run();
+        assertThat(get).isCompleted();
+        assertThat(range).isNotDone();
+        longReads.remove().run();
+        assertThat(range).isCompleted();
+        assertThat(hash).isNotDone();
+        maintenance.remove().run();
+        assertThat(hash).isCompleted();
+    }
+
+    @Test
+    void expectedErrorFailsOnlyTheRead() {
+        SnapshotException planted = new SnapshotException("planted", null);
+        CompletableFuture<Boolean> answer = reads.readOnPool(() -> {
+            throw planted;
+        });
+        longReads.remove().run();
+        assertThat(answer).isCompletedExceptionally();
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void unexpectedErrorFailsTheMemberButNotTheNextRead() {
+        waits.advance(1);
+        confirms = false;
+        Error planted = new AssertionError("planted");
+        CompletableFuture<Boolean> broken = reads.read(
+                true,
+                () -> {
+                    throw planted;
+                },
+                () -> true);
+        pendingReadIndexes.remove().confirmed(1);
+        CompletableFuture<Boolean> next = read();
+        pendingReadIndexes.remove().confirmed(1);
+        shortReads.remove().run();
+        assertThat(failures).containsExactly(planted);
+        assertThat(broken).isCompletedExceptionally();
+        assertThat(next).isCompletedWithValue(true);
+    }
+}

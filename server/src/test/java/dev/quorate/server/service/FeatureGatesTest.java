@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.service;
+
+import static dev.quorate.server.app.TestMember.fails;
+import static dev.quorate.server.app.TestMember.get;
+import static dev.quorate.server.app.TestMember.voter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.server.app.TestMember;
+import dev.quorate.server.config.LeaseConfig;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Behaviour that the feature gates of etcd change. */
+class FeatureGatesTest {
+    private static TestMember leader(UnaryOperator<LeaseConfig> leases) {
+        TestMember test = new TestMember(config -> config.withService(service -> service.withLeases(leases)), voter(1));
+        test.log.lead(1);
+        get(test.services().leases().grant(new LeaseGrantRequest(60, 7)));
+        return test;
+    }
+
+    @Test
+    void renewsKnownLeasesWithoutWaitingForTheApplyThread() {
+        try (TestMember test = leader(leases -> leases)) {
+            test.log.hold();
+            test.log.lag(1);
+            assertThat(get(test.services().leases().keepAlive(7)).ttlSeconds()).isEqualTo(60);
+        }
+    }
+
+    @Test
+    void waitsForTheApplyThreadWithoutFastKeepAlive() {
+        try (TestMember test = leader(leases -> leases.withFastKeepAlive(false))) {
+            assertThat(get(test.services().leases().keepAlive(7)).ttlSeconds()).isEqualTo(60);
+            test.log.hold();
+            test.log.lag(1);
+            fails(test.services().leases().keepAlive(7), EtcdError.TIMEOUT_WAIT_APPLIED_INDEX);
+        }
+    }
+
+    @Test
+    void revokesLeasesUnderLoadWithPriority() {
+        try (TestMember test = leader(leases -> leases.withPriorityRevoke(true))) {
+            test.log.lag(5001);
+            CompletableFuture<?> put = test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.utf8("v")));
+            fails(put, EtcdError.REQUEST_TOO_MANY_REQUESTS);
+            get(test.services().leases().revoke(7));
+            test.log.lag(10_001);
+            fails(test.services().leases().revoke(7), EtcdError.REQUEST_TOO_MANY_REQUESTS);
+        }
+        try (TestMember test = leader(leases -> leases)) {
+            Leases leases = test.services().leases();
+            test.log.lag(5001);
+            fails(leases.revoke(7), EtcdError.REQUEST_TOO_MANY_REQUESTS);
+        }
+    }
+
+    @Test
+    void stopsServingDuringDefragmentations() {
+        Defragmentations defragmentations = new Defragmentations(true);
+        List<Boolean> serving = new CopyOnWriteArrayList<>();
+        defragmentations.whenServingChanges(serving::add);
+        defragmentations.run(() -> {
+            assertThat(defragmentations.isRunning()).isTrue();
+            defragmentations.run(() -> assertThat(serving).containsExactly(true, false));
+            assertThat(serving).containsExactly(true, false);
+        });
+        assertThat(defragmentations.isRunning()).isFalse();
+        assertThat(serving).containsExactly(true, false, true);
+    }
+
+    @Test
+    void reportsDefragmentationsToTheHealthServiceOnlyIfConfigured() {
+        for (boolean stops : List.of(true, false)) {
+            try (TestMember test = new TestMember(
+                    config ->
+                            config.withMaintenance(maintenance -> maintenance.withStopServingOnDefragmentation(stops)),
+                    voter(1))) {
+                List<Boolean> serving = new CopyOnWriteArrayList<>();
+                test.services().health().whenServingChanges(serving::add);
+                get(test.services().maintenance().defragment());
+                assertThat(serving).isEqualTo(stops ? List.of(true, false, true) : List.of(true));
+            }
+        }
+    }
+}
