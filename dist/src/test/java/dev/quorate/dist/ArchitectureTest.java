@@ -18,7 +18,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -48,14 +51,8 @@ class ArchitectureTest {
     private static final String URLS = "dev.quorate.api.url";
     private static final String SPI = "dev.quorate.raft.spi";
     private static final String SLF4J = "org.slf4j..";
-    private static final List<String> CORE = List.of(
-            "dev.quorate.schema",
-            "dev.quorate.mvcc..",
-            "dev.quorate.txn",
-            "dev.quorate.watch",
-            "dev.quorate.lease",
-            "dev.quorate.auth",
-            "dev.quorate.membership");
+    private static final String SERVER = "dev.quorate.server";
+    private static final int SERVER_PACKAGE_CLASSES_MAX = 25;
 
     /**
      * Allowed dependencies of some packages.
@@ -66,14 +63,25 @@ class ArchitectureTest {
      */
     record Line(List<String> packages, List<String> uses, int classesMin) {}
 
-    private static List<String> with(List<String> some, String... more) {
-        List<String> all = new ArrayList<>(some);
-        all.addAll(List.of(more));
-        return all;
+    /** Returns the line of a package that may use core-api. Names are relative to {@code dev.quorate}. */
+    private static Line line(String name, String uses, String... libraries) {
+        List<String> all = new ArrayList<>(List.of(libraries));
+        all.add(API);
+        uses.lines().flatMap(Pattern.compile(" ")::splitAsStream).forEach(each -> all.add("dev.quorate." + each));
+        return new Line(List.of("dev.quorate." + name), all, 1);
     }
 
     static Stream<Line> table() {
-        return Stream.of(core(), adapters(), peersAndGrpc(), http(), programs(), commandLine())
+        return Stream.of(
+                        core(),
+                        domain(),
+                        member(),
+                        server(),
+                        adapters(),
+                        peersAndGrpc(),
+                        http(),
+                        programs(),
+                        commandLine())
                 .flatMap(lines -> lines);
     }
 
@@ -82,7 +90,6 @@ class ArchitectureTest {
                 new Line(List.of(BYTES), List.of(), 4),
                 new Line(List.of(API), List.of("javax.security.auth.x500"), 80),
                 new Line(List.of(FILES), List.of(), 1),
-                new Line(CORE, List.of(API), 60),
                 new Line(List.of(SPI), List.of(BYTES, URLS), 12),
                 new Line(List.of("dev.quorate.raft.core.quorum"), List.of(), 4),
                 new Line(
@@ -111,37 +118,59 @@ class ArchitectureTest {
                         List.of(API, FILES, SPI, SLF4J, "dev.quorate.schema", "dev.quorate.server.config"),
                         3),
                 new Line(List.of("dev.quorate.server.corruption"), List.of("dev.quorate.schema", API, SLF4J), 5),
-                new Line(List.of("dev.quorate.server.audit"), List.of(API, FILES, SLF4J), 10),
-                new Line(
-                        List.of("dev.quorate.server.app"),
-                        with(
-                                CORE,
-                                API,
-                                SPI,
-                                SLF4J,
-                                "dev.quorate.recipe",
-                                "dev.quorate.server.audit",
-                                "dev.quorate.server.config",
-                                "dev.quorate.server.corruption",
-                                "dev.quorate.server.password",
-                                "dev.quorate.server.transfer"),
-                        25),
-                new Line(
-                        List.of("dev.quorate.server.boot", "dev.quorate.server.embed", "dev.quorate.server.offline"),
-                        with(
-                                CORE,
-                                API,
-                                SPI,
-                                SLF4J,
-                                FILES,
-                                "dev.quorate.raft..",
-                                "dev.quorate.server.app",
-                                "dev.quorate.server.audit",
-                                "dev.quorate.server.backup",
-                                "dev.quorate.server.config",
-                                "dev.quorate.server.corruption",
-                                "dev.quorate.server.transfer"),
-                        10));
+                new Line(List.of("dev.quorate.server.audit"), List.of(API, FILES, SLF4J), 10));
+    }
+
+    private static Stream<Line> domain() {
+        return Stream.of(
+                line("schema", ""),
+                line("mvcc.index", ""),
+                line("mvcc", "schema mvcc.index"),
+                line("txn", "mvcc"),
+                line("watch", "mvcc"),
+                line("lease", "schema mvcc"),
+                line("auth", "schema lease"),
+                line("alarm", ""),
+                line("membership", "schema"));
+    }
+
+    /** The parts of a running member, from the bottom up. None knows an implementation of Raft, or the file system. */
+    private static Stream<Line> member() {
+        return Stream.of(
+                line("server.runtime", "server.audit server.config", SLF4J),
+                line(
+                        "server.replication",
+                        "schema mvcc lease auth membership server.config server.runtime",
+                        SPI,
+                        SLF4J),
+                line("server.apply", """
+                        schema mvcc.. txn watch lease auth alarm membership
+                        server.config server.transfer server.runtime server.replication""", SPI, SLF4J),
+                line("server.access", """
+                        schema watch auth
+                        server.audit server.password server.runtime server.replication server.apply""", SPI, SLF4J),
+                line("server.service", """
+                        schema mvcc txn watch lease auth alarm membership recipe
+                        server.config server.runtime server.replication server.apply server.access""", SPI, SLF4J),
+                line("server.app", """
+                        schema mvcc watch lease auth alarm membership server.audit server.config server.corruption
+                        server.transfer server.runtime server.replication server.apply server.access server.service""", SPI, SLF4J));
+    }
+
+    private static Stream<Line> server() {
+        return Stream.of(
+                line("server.datadir", "schema", FILES, SPI),
+                line(
+                        "server.node",
+                        "schema raft.log raft.node server.config server.transfer server.runtime server.app",
+                        SPI),
+                line("server.boot", """
+                        schema membership raft.log raft.node server.audit server.backup server.config server.corruption
+                        server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
+                line("server.embed", "server.config server.boot"),
+                line("server.offline", """
+                        schema mvcc membership raft.log
+                        server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));
     }
 
     private static Stream<Line> adapters() {
@@ -404,6 +433,33 @@ class ArchitectureTest {
     }
 
     @Test
+    void hasALineForEveryPackage() {
+        String[] listed = table().flatMap(line -> line.packages().stream()).toArray(String[]::new);
+        assertThat(topLevelTypes()
+                        .filter(JavaClass.Predicates.resideOutsideOfPackages(listed))
+                        .map(JavaClass::getPackageName)
+                        .distinct())
+                .as("packages without a line")
+                .isEmpty();
+    }
+
+    @Test
+    void keepsThePackagesOfTheServerSmall() {
+        Map<String, Long> sizes = topLevelTypes()
+                .filter(JavaClass.Predicates.resideInAPackage(SERVER + ".."))
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        assertThat(sizes)
+                .isNotEmpty()
+                .allSatisfy((name, size) ->
+                        assertThat(size).as("classes in %s", name).isLessThanOrEqualTo(SERVER_PACKAGE_CLASSES_MAX));
+    }
+
+    private static Stream<JavaClass> topLevelTypes() {
+        return ALL.stream()
+                .filter(each -> each.isTopLevelClass() && !each.getSimpleName().equals("package-info"));
+    }
+
+    @Test
     void hasNoPackageCycles() {
         slices().matching("dev.quorate.(**)").should().beFreeOfCycles().check(ALL);
     }
@@ -454,15 +510,20 @@ class ArchitectureTest {
     /** Ports are public. Any other public type is listed in {@code public-types.txt}. */
     @Test
     void hasOnlyListedPublicTypes() throws IOException {
-        List<String> open = ALL.stream()
+        List<String> open = topLevelTypes()
                 .filter(each -> each.getModifiers().contains(JavaModifier.PUBLIC))
-                .filter(each -> each.getEnclosingClass().isEmpty())
                 .filter(JavaClass.Predicates.resideOutsideOfPackages(
                         API, SPI, "dev.quorate.wire.*pb", "dev.quorate.wire.peer"))
                 .map(JavaClass::getName)
                 .sorted()
                 .toList();
-        assertThat(open).containsExactlyElementsOf(listedPublicTypes());
+        List<String> listed = listedPublicTypes();
+        assertThat(Stream.concat(
+                        open.stream().filter(name -> !listed.contains(name)).map(name -> "add " + name),
+                        listed.stream().filter(name -> !open.contains(name)).map(name -> "remove " + name)))
+                .as("changes that public-types.txt needs")
+                .isEmpty();
+        assertThat(listed).doesNotHaveDuplicates();
     }
 
     private static List<String> listedPublicTypes() throws IOException {
