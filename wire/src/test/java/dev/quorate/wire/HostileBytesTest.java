@@ -1,14 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.wire;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.message.KvMessages;
-import dev.quorate.api.message.ResponseMessages;
-import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.mutation.Mutations;
@@ -31,26 +26,15 @@ import org.junit.jupiter.api.Test;
 /** Decoders throw nothing but {@link MalformedProtoException}, whatever bytes they get. */
 class HostileBytesTest {
     private static final List<Consumer<Bytes>> DECODERS = Stream.concat(
-                    Codec.ALL.stream()
-                            .map(codec -> (Consumer<Bytes>)
-                                    bytes -> assertThat(codec.read().apply(new ProtoReader(bytes)))
-                                            .isNotNull()),
+                    MethodsTest.methods()
+                            .flatMap(method -> Stream.of(method.request(), method.response()))
+                            .distinct()
+                            .<Consumer<Bytes>>map(codec -> codec::decode),
                     others())
             .toList();
 
     private static Stream<Consumer<Bytes>> others() {
         return Stream.of(
-                bytes -> KvMessages.range(new ProtoReader(bytes)),
-                bytes -> KvMessages.put(new ProtoReader(bytes)),
-                bytes -> KvMessages.deleteRange(new ProtoReader(bytes)),
-                bytes -> KvMessages.txn(new ProtoReader(bytes)),
-                bytes -> ResponseMessages.range(new ProtoReader(bytes)),
-                bytes -> ResponseMessages.chunk(new ProtoReader(bytes)),
-                bytes -> ResponseMessages.put(new ProtoReader(bytes)),
-                bytes -> ResponseMessages.deleteRange(new ProtoReader(bytes)),
-                bytes -> ResponseMessages.txn(new ProtoReader(bytes)),
-                bytes -> WatchMessages.request(new ProtoReader(bytes)),
-                bytes -> WatchMessages.response(new ProtoReader(bytes)),
                 Commands::decode,
                 Commands::header,
                 KeyValue::decode,

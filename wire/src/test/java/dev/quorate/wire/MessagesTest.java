@@ -14,34 +14,10 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchProgressRequest;
 import dev.quorate.api.model.WatchRequest;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares hand-written codecs with generated classes, byte for byte and in both directions. */
+/** Cases of the codecs that the samples of {@link MethodsTest} do not reach. */
 class MessagesTest {
-    static List<Codec<?>> codecs() {
-        return Codec.ALL;
-    }
-
-    @ParameterizedTest
-    @MethodSource("codecs")
-    void encodesAndDecodesLikeTheGeneratedClass(Codec<?> codec) {
-        Seeds.each(values -> compare(codec, values));
-    }
-
-    private static <T extends Record> void compare(Codec<T> codec, Values values) {
-        T value = RecordMessages.random(codec.type(), values);
-        byte[] expected = RecordMessages.message(value, codec.generated()).toByteArray();
-        ProtoWriter writer = new ProtoWriter();
-        codec.write().accept(writer, value);
-
-        assertThat(writer.toArray()).isEqualTo(expected);
-        assertThat(codec.read().apply(new ProtoReader(expected, 0, expected.length)))
-                .isEqualTo(value);
-    }
-
     @Test
     void encodesAndDecodesWatchRequestsLikeTheGeneratedClass() {
         Seeds.each(values -> {

@@ -3,7 +3,6 @@ package dev.quorate.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.memory.ResponseMemory;
@@ -13,37 +12,18 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
-import dev.quorate.wire.etcdserverpb.RpcProto;
 import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
 import dev.quorate.wire.rpc.UnaryRpc;
-import dev.quorate.wire.v3electionpb.V3ElectionProto;
-import dev.quorate.wire.v3lockpb.V3LockProto;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the table of RPCs with the services that etcd declares. */
 class RpcTableTest {
-    private static Stream<MethodDescriptor> declared() {
-        return Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
-                .flatMap(file -> file.getServices().stream())
-                .flatMap(service -> service.getMethods().stream());
-    }
-
-    private static String signature(MethodDescriptor method) {
-        Rpc.Kind kind = Rpc.Kind.UNARY;
-        if (method.isServerStreaming()) {
-            kind = method.isClientStreaming() ? Rpc.Kind.BIDI_STREAMING : Rpc.Kind.SERVER_STREAMING;
-        }
-        return method.getService().getFullName() + "/" + method.getName() + " " + kind;
-    }
-
     @Test
-    void hasEveryDeclaredRpcOnceWithItsKind() {
-        assertThat(RpcTable.ALL.stream().map(rpc -> rpc.name() + " " + rpc.kind()))
-                .containsExactlyInAnyOrderElementsOf(
-                        declared().map(RpcTableTest::signature).toList());
+    void bindsEveryDeclaredRpcOnce() {
+        assertThat(RpcTable.ALL.stream().map(Rpc::descriptor))
+                .containsExactlyInAnyOrderElementsOf(MethodsTest.DECLARED.values());
     }
 
     @Test

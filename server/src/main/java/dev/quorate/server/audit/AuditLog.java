@@ -6,6 +6,7 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.rpc.WatchMethods;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -97,7 +98,7 @@ public final class AuditLog implements Runnable {
      * @param failure why it was not created
      */
     public void addDeniedWatch(Caller caller, Function<Caller, String> users, KeyRange range, Throwable failure) {
-        new CallAudit(this, caller, users).denied(Subject.ofRange("etcdserverpb.Watch/Watch", range), failure);
+        new CallAudit(this, caller, users).denied(Subject.ofRange(WatchMethods.WATCH, range), failure);
     }
 
     private void drop(long lines) {

@@ -4,34 +4,35 @@ package dev.quorate.server.audit;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.MemberAddResponse;
 import dev.quorate.api.model.MemberListResponse;
+import dev.quorate.api.rpc.ClusterMethods;
+import dev.quorate.api.rpc.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Cluster service that records calls. */
 record AuditedCluster(Cluster cluster, CallAudit audit) implements Cluster {
-    private static final String SERVICE = "etcdserverpb.Cluster/";
 
     @Override
     public CompletableFuture<MemberListResponse> memberList(boolean linearizable) {
-        return audit.read(Subject.ofNames(SERVICE + "MemberList"), cluster.memberList(linearizable));
+        return audit.read(Subject.ofNames(ClusterMethods.MEMBER_LIST), cluster.memberList(linearizable));
     }
 
     @Override
     public CompletableFuture<MemberAddResponse> memberAdd(List<String> peerUrls, boolean learner) {
         return audit.change(
-                Subject.ofNames(SERVICE + "MemberAdd", peerUrls.toArray(String[]::new)),
+                Subject.ofNames(ClusterMethods.MEMBER_ADD, peerUrls.toArray(String[]::new)),
                 cluster.memberAdd(peerUrls, learner),
                 MemberAddResponse::header);
     }
 
     private CompletableFuture<MemberListResponse> change(
-            String method, long id, CompletableFuture<MemberListResponse> result) {
-        return audit.change(Subject.ofId(SERVICE + method, id), result, MemberListResponse::header);
+            Method<?, ?> method, long id, CompletableFuture<MemberListResponse> result) {
+        return audit.change(Subject.ofId(method, id), result, MemberListResponse::header);
     }
 
     @Override
     public CompletableFuture<MemberListResponse> memberRemove(long id) {
-        return change("MemberRemove", id, cluster.memberRemove(id));
+        return change(ClusterMethods.MEMBER_REMOVE, id, cluster.memberRemove(id));
     }
 
     @Override
@@ -41,11 +42,11 @@ record AuditedCluster(Cluster cluster, CallAudit audit) implements Cluster {
 
     @Override
     public CompletableFuture<MemberListResponse> memberUpdate(long id, List<String> peerUrls) {
-        return change("MemberUpdate", id, cluster.memberUpdate(id, peerUrls));
+        return change(ClusterMethods.MEMBER_UPDATE, id, cluster.memberUpdate(id, peerUrls));
     }
 
     @Override
     public CompletableFuture<MemberListResponse> memberPromote(long id) {
-        return change("MemberPromote", id, cluster.memberPromote(id));
+        return change(ClusterMethods.MEMBER_PROMOTE, id, cluster.memberPromote(id));
     }
 }

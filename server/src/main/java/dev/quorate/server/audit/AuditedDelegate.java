@@ -13,11 +13,11 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.rpc.KvMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Delegate that records denials, and transactions that have written or failed, with the keys of the caller. */
 record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
-    private static final String METHOD = "etcdserverpb.KV/Txn";
 
     @Override
     public boolean permits(RequestOp request) {
@@ -28,7 +28,7 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
     public CompletableFuture<?> require(TxnRequest request, boolean linearizable) {
         return delegate.require(request, linearizable).whenComplete((permitted, failure) -> {
             if (failure != null) {
-                audit.denied(Subject.ofTxn(METHOD, request), failure);
+                audit.denied(Subject.ofTxn(KvMethods.TXN, request), failure);
             }
         });
     }
@@ -39,7 +39,7 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
         CompletableFuture<TxnResponse> result = delegate.txn(request, effect);
         return result.whenComplete((response, failure) -> {
             if (response == null || hasWritten(response)) {
-                identified.change(Subject.ofTxn(METHOD, effect), result, TxnResponse::header);
+                identified.change(Subject.ofTxn(KvMethods.TXN, effect), result, TxnResponse::header);
             }
         });
     }

@@ -8,16 +8,16 @@ import dev.quorate.api.model.Leader;
 import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.api.model.ProclaimResponse;
 import dev.quorate.api.model.ResignResponse;
+import dev.quorate.api.rpc.ElectionMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Election service that records calls. */
 record AuditedElections(Elections elections, CallAudit audit) implements Elections {
-    private static final String SERVICE = "v3electionpb.Election/";
 
     @Override
     public CompletableFuture<CampaignResponse> campaign(Bytes name, long lease, Bytes value) {
         return audit.change(
-                Subject.ofKey(SERVICE + "Campaign", name),
+                Subject.ofKey(ElectionMethods.CAMPAIGN, name),
                 elections.campaign(name, lease, value),
                 CampaignResponse::header);
     }
@@ -25,14 +25,14 @@ record AuditedElections(Elections elections, CallAudit audit) implements Electio
     @Override
     public CompletableFuture<ProclaimResponse> proclaim(Leader leader, Bytes value) {
         return audit.change(
-                Subject.ofKey(SERVICE + "Proclaim", leader.key()),
+                Subject.ofKey(ElectionMethods.PROCLAIM, leader.key()),
                 elections.proclaim(leader, value),
                 ProclaimResponse::header);
     }
 
     @Override
     public CompletableFuture<LeaderResponse> leader(Bytes name) {
-        return audit.read(Subject.ofKey(SERVICE + "Leader", name), elections.leader(name));
+        return audit.read(Subject.ofKey(ElectionMethods.LEADER, name), elections.leader(name));
     }
 
     @Override
@@ -45,7 +45,7 @@ record AuditedElections(Elections elections, CallAudit audit) implements Electio
 
             @Override
             public void onEnd(Throwable cause) {
-                audit.denied(Subject.ofKey(SERVICE + "Observe", name), cause);
+                audit.denied(Subject.ofKey(ElectionMethods.OBSERVE, name), cause);
                 observer.onEnd(cause);
             }
         });
@@ -54,6 +54,6 @@ record AuditedElections(Elections elections, CallAudit audit) implements Electio
     @Override
     public CompletableFuture<ResignResponse> resign(Leader leader) {
         return audit.change(
-                Subject.ofKey(SERVICE + "Resign", leader.key()), elections.resign(leader), ResignResponse::header);
+                Subject.ofKey(ElectionMethods.RESIGN, leader.key()), elections.resign(leader), ResignResponse::header);
     }
 }

@@ -14,11 +14,11 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.rpc.KvMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Key-value service that records calls. */
 record AuditedKv(Kv kv, CallAudit audit) implements Kv {
-    private static final String SERVICE = "etcdserverpb.KV/";
 
     @Override
     public Kv within(ResponseMemory memory) {
@@ -30,7 +30,7 @@ record AuditedKv(Kv kv, CallAudit audit) implements Kv {
         CompletableFuture<RangeResponse> result = kv.range(request);
         result.whenComplete((response, failure) -> {
             if (failure != null) { // the most frequent call: prepares nothing if it succeeds
-                audit.denied(Subject.ofRange(SERVICE + "Range", request.range()), failure);
+                audit.denied(Subject.ofRange(KvMethods.RANGE, request.range()), failure);
             }
         });
         return result;
@@ -38,25 +38,25 @@ record AuditedKv(Kv kv, CallAudit audit) implements Kv {
 
     @Override
     public CompletableFuture<RangeStream> rangeStream(RangeRequest request) {
-        return audit.read(Subject.ofRange(SERVICE + "RangeStream", request.range()), kv.rangeStream(request));
+        return audit.read(Subject.ofRange(KvMethods.RANGE_STREAM, request.range()), kv.rangeStream(request));
     }
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return audit.change(Subject.ofKey(SERVICE + "Put", request.key()), kv.put(request), PutResponse::header);
+        return audit.change(Subject.ofKey(KvMethods.PUT, request.key()), kv.put(request), PutResponse::header);
     }
 
     @Override
     public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
         return audit.change(
-                Subject.ofRange(SERVICE + "DeleteRange", request.range()),
+                Subject.ofRange(KvMethods.DELETE_RANGE, request.range()),
                 kv.deleteRange(request),
                 DeleteRangeResponse::header);
     }
 
     @Override
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        Subject subject = Subject.ofTxn(SERVICE + "Txn", request);
+        Subject subject = Subject.ofTxn(KvMethods.TXN, request);
         return Subject.isWrite(request)
                 ? audit.change(subject, kv.txn(request), TxnResponse::header)
                 : audit.read(subject, kv.txn(request));
@@ -65,7 +65,7 @@ record AuditedKv(Kv kv, CallAudit audit) implements Kv {
     @Override
     public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
         return audit.change(
-                Subject.ofNames(SERVICE + "Compact", Long.toString(request.revision())),
+                Subject.ofNames(KvMethods.COMPACT, Long.toString(request.revision())),
                 kv.compact(request),
                 CompactionResponse::header);
     }

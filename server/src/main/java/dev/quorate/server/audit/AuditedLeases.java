@@ -8,35 +8,35 @@ import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.model.LeaseLeasesResponse;
 import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.api.rpc.LeaseMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Lease service that records calls. A renewal is recorded only if it is denied. */
 record AuditedLeases(Leases service, CallAudit audit) implements Leases {
-    private static final String SERVICE = "etcdserverpb.Lease/";
 
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
         return audit.change(
-                Subject.ofId(SERVICE + "LeaseGrant", request.id()), service.grant(request), LeaseGrantResponse::header);
+                Subject.ofId(LeaseMethods.GRANT, request.id()), service.grant(request), LeaseGrantResponse::header);
     }
 
     @Override
     public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
-        return audit.change(Subject.ofId(SERVICE + "LeaseRevoke", id), service.revoke(id), LeaseRevokeResponse::header);
+        return audit.change(Subject.ofId(LeaseMethods.REVOKE, id), service.revoke(id), LeaseRevokeResponse::header);
     }
 
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
-        return audit.read(Subject.ofId(SERVICE + "LeaseKeepAlive", id), service.keepAlive(id));
+        return audit.read(Subject.ofId(LeaseMethods.KEEP_ALIVE, id), service.keepAlive(id));
     }
 
     @Override
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
-        return audit.read(Subject.ofId(SERVICE + "LeaseTimeToLive", id), service.timeToLive(id, keys));
+        return audit.read(Subject.ofId(LeaseMethods.TIME_TO_LIVE, id), service.timeToLive(id, keys));
     }
 
     @Override
     public CompletableFuture<LeaseLeasesResponse> leases() {
-        return audit.read(Subject.ofNames(SERVICE + "LeaseLeases"), service.leases());
+        return audit.read(Subject.ofNames(LeaseMethods.LEASES), service.leases());
     }
 }

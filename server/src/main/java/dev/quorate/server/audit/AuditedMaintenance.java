@@ -12,17 +12,19 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.rpc.MaintenanceMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Maintenance service that records calls. A snapshot is recorded too, since it contains all keys. */
 record AuditedMaintenance(Maintenance maintenance, CallAudit audit) implements Maintenance {
-    private static final String SERVICE = "etcdserverpb.Maintenance/";
     private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
 
     @Override
     public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
         Subject subject = Subject.ofNames(
-                SERVICE + "Alarm", request.action().name(), request.alarm().name());
+                MaintenanceMethods.ALARM,
+                request.action().name(),
+                request.alarm().name());
         return request.action() == AlarmAction.GET
                 ? audit.read(subject, maintenance.alarm(request))
                 : audit.change(subject, maintenance.alarm(request), AlarmResponse::header);
@@ -30,39 +32,42 @@ record AuditedMaintenance(Maintenance maintenance, CallAudit audit) implements M
 
     @Override
     public CompletableFuture<StatusResponse> status() {
-        return audit.read(Subject.ofNames(SERVICE + "Status"), maintenance.status());
+        return audit.read(Subject.ofNames(MaintenanceMethods.STATUS), maintenance.status());
     }
 
     @Override
     public CompletableFuture<HashResponse> hash() {
-        return audit.read(Subject.ofNames(SERVICE + "Hash"), maintenance.hash());
+        return audit.read(Subject.ofNames(MaintenanceMethods.HASH), maintenance.hash());
     }
 
     @Override
     public CompletableFuture<HashKvResponse> hashKv(long revision) {
-        return audit.read(Subject.ofNames(SERVICE + "HashKV"), maintenance.hashKv(revision));
+        return audit.read(Subject.ofNames(MaintenanceMethods.HASH_KV), maintenance.hashKv(revision));
     }
 
     @Override
     public CompletableFuture<Void> defragment() {
-        return audit.change(Subject.ofNames(SERVICE + "Defragment"), maintenance.defragment(), done -> NO_HEADER);
+        return audit.change(
+                Subject.ofNames(MaintenanceMethods.DEFRAGMENT), maintenance.defragment(), done -> NO_HEADER);
     }
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return audit.change(Subject.ofNames(SERVICE + "Snapshot"), maintenance.snapshot(), stream -> NO_HEADER);
+        return audit.change(Subject.ofNames(MaintenanceMethods.SNAPSHOT), maintenance.snapshot(), stream -> NO_HEADER);
     }
 
     @Override
     public CompletableFuture<Void> moveLeader(long targetId) {
         return audit.change(
-                Subject.ofId(SERVICE + "MoveLeader", targetId), maintenance.moveLeader(targetId), done -> NO_HEADER);
+                Subject.ofId(MaintenanceMethods.MOVE_LEADER, targetId),
+                maintenance.moveLeader(targetId),
+                done -> NO_HEADER);
     }
 
     @Override
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
         return audit.change(
-                Subject.ofNames(SERVICE + "Downgrade", action.name(), version),
+                Subject.ofNames(MaintenanceMethods.DOWNGRADE, action.name(), version),
                 maintenance.downgrade(action, version),
                 DowngradeResponse::header);
     }

@@ -9,25 +9,26 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.rpc.Method;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Method and arguments of a call. Holds copies of the keys, so that the request with its values can be released.
  *
- * @param method full name of the RPC
+ * @param method the RPC
  * @param names users, roles, leases and members that the call names, each cut at {@value #TEXT_CHARS_MAX} characters
  * @param namesOmitted number of further names
  * @param keys keys and ranges of the request, each cut at {@value #KEY_BYTES_MAX} bytes
  * @param keysOmitted number of further keys and ranges
  */
-record Subject(String method, List<String> names, int namesOmitted, List<KeyRange> keys, int keysOmitted) {
+record Subject(Method<?, ?> method, List<String> names, int namesOmitted, List<KeyRange> keys, int keysOmitted) {
     private static final int KEY_BYTES_MAX = 1024;
     private static final int KEYS_MAX = 100;
     private static final int TEXT_CHARS_MAX = 1024;
     private static final int NAMES_MAX = 100;
 
-    static Subject ofNames(String method, String... names) {
+    static Subject ofNames(Method<?, ?> method, String... names) {
         return new Subject(method, List.of(), 0, List.of(), 0).withNames(List.of(names));
     }
 
@@ -45,19 +46,19 @@ record Subject(String method, List<String> names, int namesOmitted, List<KeyRang
     }
 
     /** Returns a call that names a lease or a member. */
-    static Subject ofId(String method, long id) {
+    static Subject ofId(Method<?, ?> method, long id) {
         return ofNames(method, Long.toHexString(id));
     }
 
-    static Subject ofRange(String method, KeyRange range) {
+    static Subject ofRange(Method<?, ?> method, KeyRange range) {
         return new Subject(method, List.of(), 0, List.of(copy(range)), 0);
     }
 
-    static Subject ofKey(String method, Bytes key) {
+    static Subject ofKey(Method<?, ?> method, Bytes key) {
         return ofRange(method, KeyRange.single(key));
     }
 
-    static Subject ofTxn(String method, TxnRequest txn) {
+    static Subject ofTxn(Method<?, ?> method, TxnRequest txn) {
         List<KeyRange> ranges = new ArrayList<>();
         collect(txn, ranges);
         List<KeyRange> kept =

@@ -11,6 +11,8 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.rpc.AuthMethods;
+import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.server.runtime.CountedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +56,7 @@ class AuditLogTest {
 
     private void put(Bytes key) {
         audit.change(
-                Subject.ofKey("KV/Put", key),
+                Subject.ofKey(KvMethods.PUT, key),
                 CompletableFuture.completedFuture(7L),
                 revision -> ResponseHeader.ofRevision(revision));
     }
@@ -70,7 +72,7 @@ class AuditLogTest {
         assertThat(lines())
                 .containsExactly(
                         "{\"time\":\"2027-01-15T08:00:00.123Z\",\"user\":\"alice\",\"client\":\"10.0.0.1:5000\","
-                                + "\"method\":\"KV/Put\",\"keys\":[{\"key\":\"a\\\"b\\n\\\\\"}],"
+                                + "\"method\":\"etcdserverpb.KV/Put\",\"keys\":[{\"key\":\"a\\\"b\\n\\\\\"}],"
                                 + "\"outcome\":\"ok\",\"revision\":7}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
@@ -84,7 +86,7 @@ class AuditLogTest {
 
     @Test
     void recordsReadsOnlyIfTheyAreDenied() throws IOException {
-        Subject range = Subject.ofRange("KV/Range", new KeyRange(Bytes.utf8("a"), Bytes.utf8("b")));
+        Subject range = Subject.ofRange(KvMethods.RANGE, new KeyRange(Bytes.utf8("a"), Bytes.utf8("b")));
         audit.read(range, CompletableFuture.completedFuture("value"));
         audit.read(range, CompletableFuture.failedFuture(EtcdError.COMPACTED.exception()));
         audit.read(range, CompletableFuture.failedFuture(EtcdError.PERMISSION_DENIED.exception()));
@@ -98,7 +100,7 @@ class AuditLogTest {
     @Test
     void hidesTheMessageOfAnUnexpectedFailure() throws IOException {
         audit.change(
-                Subject.ofNames("Auth/UserAdd", "bob"),
+                Subject.ofNames(AuthMethods.USER_ADD, "bob"),
                 CompletableFuture.failedFuture(new IllegalStateException("password is secret")),
                 unused -> ResponseHeader.ofRevision(0));
         assertThat(lines().get(0))
@@ -152,7 +154,7 @@ class AuditLogTest {
     }
 
     private void deny(String... names) {
-        audit.denied(Subject.ofNames("Auth/Authenticate", names), EtcdError.AUTH_FAILED.exception());
+        audit.denied(Subject.ofNames(AuthMethods.AUTHENTICATE, names), EtcdError.AUTH_FAILED.exception());
     }
 
     @Test

@@ -3,12 +3,12 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.rpc.LeaseMethods;
 import dev.quorate.wire.rpc.RpcTable;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -73,8 +73,7 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
         }
         serving = true;
         try {
-            leases.keepAlive(LeaseMessages.keepAliveRequest(new ProtoReader(message))
-                            .id())
+            leases.keepAlive(LeaseMethods.KEEP_ALIVE.request().decode(message).id())
                     .whenComplete((response, failure) -> replies.offer(call, () -> send(response, failure)));
         } catch (MalformedProtoException e) {
             metrics.receiveFailed(StreamMetrics.KEEP_ALIVE);

@@ -2,12 +2,11 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.model.LeaderResponse;
+import dev.quorate.api.rpc.ElectionMethods;
 import dev.quorate.wire.rpc.RpcTable;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -75,8 +74,7 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
             return;
         }
         try {
-            Bytes name =
-                    ElectionMessages.leaderRequest(new ProtoReader(message)).name();
+            Bytes name = ElectionMethods.OBSERVE.request().decode(message).name();
             call.sendHeaders(new Metadata());
             observation = elections.observe(name, this);
         } catch (RuntimeException e) {
@@ -96,9 +94,7 @@ final class ObserveCall extends ServerCall.Listener<Bytes> implements Elections.
         LeaderResponse leader = latest;
         if (leader != null && !ended && output.tryAdd(ElectionMessages.sizeMax(leader))) {
             latest = null;
-            ProtoWriter writer = new ProtoWriter();
-            ElectionMessages.write(writer, leader);
-            call.sendMessage(writer.toBytes());
+            call.sendMessage(ElectionMethods.OBSERVE.response().encode(leader));
         }
     }
 

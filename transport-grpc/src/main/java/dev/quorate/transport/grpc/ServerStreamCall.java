@@ -2,7 +2,6 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.ResponseMemory;
@@ -37,7 +36,7 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
      * @param admission checks calls and returns the services for them
      * @param pool produces responses
      */
-    record Method(ServerStreamRpc rpc, CallAdmission admission, Executor pool)
+    record Method(ServerStreamRpc<?> rpc, CallAdmission admission, Executor pool)
             implements ServerCallHandler<Bytes, Bytes> {
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
@@ -90,7 +89,7 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
         }
         try {
             method.rpc()
-                    .call(services, new ProtoReader(message), memory)
+                    .call(services, message, memory)
                     .whenComplete((opened, failure) -> replies.offer(call, () -> {
                         if (failure != null) {
                             end(Failures.statusOfStream(failure));

@@ -6,26 +6,21 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.Outboxes;
-import dev.quorate.wire.etcdserverpb.RpcProto;
 import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
 import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
-import dev.quorate.wire.v3electionpb.V3ElectionProto;
-import dev.quorate.wire.v3lockpb.V3LockProto;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /** Binds the RPCs of {@link RpcTable} to gRPC calls. */
 final class ServiceMethods {
@@ -62,31 +57,23 @@ final class ServiceMethods {
             services.computeIfAbsent(service, name -> new ArrayList<>()).add(rpc);
         }
         return services.entrySet().stream()
-                .map(service -> methods.define(new Schema(service.getKey()), service.getValue()))
+                .map(service -> methods.define(service.getKey(), service.getValue()))
                 .toList();
     }
 
-    private ServerServiceDefinition define(Schema service, List<Rpc> rpcs) {
+    private ServerServiceDefinition define(String service, List<Rpc> rpcs) {
         io.grpc.ServiceDescriptor.Builder descriptor =
-                io.grpc.ServiceDescriptor.newBuilder(service.name()).setSchemaDescriptor(service);
+                io.grpc.ServiceDescriptor.newBuilder(service).setSchemaDescriptor(new Schema(rpcs.get(0)));
         List<ServerMethodDefinition<Bytes, Bytes>> methods =
-                rpcs.stream().map(rpc -> define(service, rpc)).toList();
+                rpcs.stream().map(this::define).toList();
         methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(definition::addMethod);
         return definition.build();
     }
 
-    private ServerMethodDefinition<Bytes, Bytes> define(Schema service, Rpc rpc) {
-        return rpc instanceof UnaryRpc<?, ?> unary
-                ? define(service, rpc, UnaryCall.handler(unary, admission, pool, log, streams.sentBytes()))
-                : define(service, rpc, streamHandlerOf(rpc));
-    }
-
-    private ServerMethodDefinition<Bytes, Bytes> define(
-            Schema service, Rpc rpc, ServerCallHandler<Bytes, Bytes> handler) {
-        String name = Objects.requireNonNull(io.grpc.MethodDescriptor.extractBareMethodName(rpc.name()));
-        MethodType type = switch (rpc.kind()) {
+    private ServerMethodDefinition<Bytes, Bytes> define(Rpc rpc) {
+        MethodType type = switch (rpc.method().kind()) {
             case UNARY -> UnaryCall.TYPE;
             case SERVER_STREAMING -> MethodType.SERVER_STREAMING;
             case BIDI_STREAMING -> MethodType.BIDI_STREAMING;
@@ -97,13 +84,15 @@ final class ServiceMethods {
                         .setFullMethodName(rpc.name())
                         .setRequestMarshaller(admission.requests())
                         .setResponseMarshaller(RawMarshaller.INSTANCE)
-                        .setSchemaDescriptor(new MethodSchema(service, name))
+                        .setSchemaDescriptor(new Schema(rpc))
                         .build(),
-                handler);
+                handlerOf(rpc));
     }
 
-    private ServerCallHandler<Bytes, Bytes> streamHandlerOf(Rpc rpc) {
-        if (rpc instanceof ServerStreamRpc stream) {
+    private ServerCallHandler<Bytes, Bytes> handlerOf(Rpc rpc) {
+        if (rpc instanceof UnaryRpc<?, ?> unary) {
+            return UnaryCall.handler(unary, admission, pool, log, streams.sentBytes());
+        } else if (rpc instanceof ServerStreamRpc<?> stream) {
             return new ServerStreamCall.Method(stream, admission, pool);
         } else if (rpc.name().equals(RpcTable.WATCH.name())) {
             return new WatchCall.Method(admission, streams, outboxes);
@@ -115,40 +104,21 @@ final class ServiceMethods {
         throw new IllegalArgumentException("no call handler for " + rpc.name());
     }
 
-    /**
-     * Schema of a service for gRPC's reflection service. The descriptors are loaded on demand, which shortens a start.
-     */
-    private record Schema(String name) implements ProtoServiceDescriptorSupplier {
-        @Override
-        public ServiceDescriptor getServiceDescriptor() {
-            return Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
-                    .flatMap(file -> file.getServices().stream())
-                    .filter(descriptor -> descriptor.getFullName().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("no .proto file declares service " + name));
-        }
-
-        @Override
-        public FileDescriptor getFileDescriptor() {
-            return getServiceDescriptor().getFile();
-        }
-    }
-
-    /** Schema of a method for gRPC's reflection service. */
-    private record MethodSchema(Schema service, String name) implements ProtoMethodDescriptorSupplier {
+    /** Schema of a method and its service for gRPC's reflection. It is loaded on demand, which shortens a start. */
+    private record Schema(Rpc rpc) implements ProtoMethodDescriptorSupplier {
         @Override
         public MethodDescriptor getMethodDescriptor() {
-            return Objects.requireNonNull(getServiceDescriptor().findMethodByName(name), name);
+            return rpc.descriptor();
         }
 
         @Override
         public ServiceDescriptor getServiceDescriptor() {
-            return service.getServiceDescriptor();
+            return rpc.descriptor().getService();
         }
 
         @Override
         public FileDescriptor getFileDescriptor() {
-            return service.getFileDescriptor();
+            return rpc.descriptor().getFile();
         }
     }
 }

@@ -2,7 +2,6 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
@@ -10,6 +9,7 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.wire.rpc.OutgoingResponse;
 import dev.quorate.wire.rpc.ReaderTimeout;
 import dev.quorate.wire.rpc.UnaryRpc;
@@ -38,8 +38,6 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
      * message of its own; {@link PieceWriter} needs the opposite.
      */
     static final MethodDescriptor.MethodType TYPE = MethodDescriptor.MethodType.UNKNOWN;
-
-    private static final String TXN = "etcdserverpb.KV/Txn";
 
     /** A longer transaction may have so many operations that decoding and checking it would block an event loop. */
     private static final int TXN_BYTES_ON_LOOP_MAX = 64 << 10;
@@ -71,10 +69,10 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
 
         CompletableFuture<A> serve(Services services, Bytes request, ResponseMemory memory) {
             if (request.length() <= bytesOnLoopMax) {
-                return rpc.call(services, new ProtoReader(request), memory);
+                return rpc.call(services, request, memory);
             }
             try {
-                return CompletableFuture.supplyAsync(() -> rpc.call(services, new ProtoReader(request), memory), pool)
+                return CompletableFuture.supplyAsync(() -> rpc.call(services, request, memory), pool)
                         .thenCompose(Function.identity());
             } catch (RejectedExecutionException e) {
                 return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
@@ -113,7 +111,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         return new Method<>(
                 rpc,
                 admission,
-                rpc.name().equals(TXN) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE,
+                rpc.name().equals(KvMethods.TXN.name()) ? TXN_BYTES_ON_LOOP_MAX : Integer.MAX_VALUE,
                 pool,
                 log,
                 sentBytes);

@@ -52,7 +52,9 @@ class CallerTest {
     private static void call(Channel channel, Rpc rpc, Metadata headers) {
         CompletableFuture<Status> closed = new CompletableFuture<>();
         ClientCall<byte[], byte[]> call = channel.newCall(
-                FakeMember.method(rpc.name(), MethodType.valueOf(rpc.kind().name())), CallOptions.DEFAULT);
+                FakeMember.method(
+                        rpc.name(), MethodType.valueOf(rpc.method().kind().name())),
+                CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

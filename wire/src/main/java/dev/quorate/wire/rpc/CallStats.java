@@ -3,19 +3,16 @@ package dev.quorate.wire.rpc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.message.RequestText;
-import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
-import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.DurationText;
+import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.Method;
 import dev.quorate.api.transport.CallMonitoring;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -116,26 +113,23 @@ public final class CallStats {
     }
 
     private static Sizes sizesOf(String method, Bytes encoded, @Nullable Object response, int responseBytes) {
-        ProtoReader reader = new ProtoReader(encoded);
         int size = encoded.length();
-        return switch (method) {
-            case "etcdserverpb.KV/Range" -> {
-                RangeRequest request = KvMessages.range(reader);
-                long count = response instanceof RangeResponse range ? range.count() : 0;
-                yield new Sizes(0, size, count, responseBytes, RequestText.of(request));
-            }
-            case "etcdserverpb.KV/Put" -> {
-                PutRequest request = KvMessages.put(reader);
-                yield new Sizes(1, size, 0, responseBytes, RequestText.of(request));
-            }
-            case "etcdserverpb.KV/DeleteRange" -> {
-                DeleteRangeRequest request = KvMessages.deleteRange(reader);
-                long count = response instanceof DeleteRangeResponse deletion ? deletion.deleted() : 0;
-                yield new Sizes(0, size, count, responseBytes, RequestText.of(request));
-            }
-            case "etcdserverpb.KV/Txn" -> sizesOf(KvMessages.txn(reader), response, responseBytes);
-            default -> Sizes.NONE;
-        };
+        if (method.equals(KvMethods.RANGE.name())) {
+            long count = response instanceof RangeResponse range ? range.count() : 0;
+            return new Sizes(0, size, count, responseBytes, textOf(KvMethods.RANGE, encoded));
+        } else if (method.equals(KvMethods.PUT.name())) {
+            return new Sizes(1, size, 0, responseBytes, textOf(KvMethods.PUT, encoded));
+        } else if (method.equals(KvMethods.DELETE_RANGE.name())) {
+            long count = response instanceof DeleteRangeResponse deletion ? deletion.deleted() : 0;
+            return new Sizes(0, size, count, responseBytes, textOf(KvMethods.DELETE_RANGE, encoded));
+        } else if (method.equals(KvMethods.TXN.name())) {
+            return sizesOf(KvMethods.TXN.request().decode(encoded), response, responseBytes);
+        }
+        return Sizes.NONE;
+    }
+
+    private static String textOf(Method<? extends RequestOp, ?> method, Bytes request) {
+        return RequestText.of(method.request().decode(request));
     }
 
     private static Sizes sizesOf(TxnRequest request, @Nullable Object response, int responseBytes) {
@@ -143,9 +137,8 @@ public final class CallStats {
         int executedBytes = 0;
         if (response instanceof TxnResponse txn) {
             executed = txn.succeeded() ? request.success() : request.failure();
-            ProtoWriter writer = new ProtoWriter(256);
-            KvMessages.write(writer, new TxnRequest(List.of(), executed, List.of()));
-            ProtoReader operations = new ProtoReader(writer.toBytes());
+            ProtoReader operations =
+                    new ProtoReader(KvMethods.TXN.request().encode(new TxnRequest(List.of(), executed, List.of())));
             while (operations.next()) {
                 executedBytes += operations.message().remaining();
             }

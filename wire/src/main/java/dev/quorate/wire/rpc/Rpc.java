@@ -1,39 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.wire.rpc;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.MaintenanceMethods;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.wire.etcdserverpb.RpcProto;
+import dev.quorate.wire.v3electionpb.V3ElectionProto;
+import dev.quorate.wire.v3lockpb.V3LockProto;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
-/** Description of one RPC. Immutable. */
+/** One RPC as a server sees it. Immutable. */
 @API(status = API.Status.INTERNAL)
 public sealed interface Rpc permits UnaryRpc, ServerStreamRpc, StreamRpc {
-    /** Number of messages in each direction, in gRPC's terms. */
-    enum Kind {
-        /** One request, one response. */
-        UNARY,
-        /** One request, a stream of responses. */
-        SERVER_STREAMING,
-        /** Streams in both directions. */
-        BIDI_STREAMING
+    /** Returns the description that servers and clients share. */
+    Method<?, ?> method();
+
+    /** Returns the full gRPC name, such as {@code etcdserverpb.KV/Put}. */
+    default String name() {
+        return method().name();
     }
 
     /**
-     * Returns the full gRPC name.
-     *
-     * @return service and method, such as {@code etcdserverpb.KV/Put}
+     * Returns whether a learner serves at least some requests. If not, it answers {@code NOT_SUPPORTED_FOR_LEARNER}.
      */
-    String name();
+    default boolean servedByLearners() {
+        return name().equals(KvMethods.RANGE.name())
+                || name().equals(MaintenanceMethods.STATUS.name())
+                || name().equals(MaintenanceMethods.SNAPSHOT.name());
+    }
 
     /**
-     * Returns the kind of the RPC.
-     *
-     * @return the kind
+     * Returns the declaration in the {@code .proto} files. The first call loads them, which is too slow for a start.
      */
-    Kind kind();
-
-    /**
-     * Returns whether a learner serves the RPC. If not, a learner refuses it with {@code NOT_SUPPORTED_FOR_LEARNER}.
-     *
-     * @return true if a learner serves at least some of the requests
-     */
-    boolean servedByLearners();
+    default MethodDescriptor descriptor() {
+        String fullName = name().replace('/', '.');
+        return Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+                .flatMap(file -> file.getServices().stream())
+                .flatMap(service -> service.getMethods().stream())
+                .filter(declared -> declared.getFullName().equals(fullName))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no .proto file declares " + name()));
+    }
 }

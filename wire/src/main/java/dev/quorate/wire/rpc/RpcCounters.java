@@ -66,7 +66,7 @@ public final class RpcCounters {
      */
     public static RpcCounters of(Metrics metrics, Rpc rpc, boolean durations) {
         int slash = rpc.name().indexOf('/');
-        String type = switch (rpc.kind()) {
+        String type = switch (rpc.method().kind()) {
             case UNARY -> "unary";
             case SERVER_STREAMING -> "server_stream";
             case BIDI_STREAMING -> "bidi_stream";

@@ -2,365 +2,151 @@
 package dev.quorate.wire.rpc;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.memory.ResponseMemory;
-import dev.quorate.api.message.AuthMessages;
-import dev.quorate.api.message.ClusterMessages;
-import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.message.EncodedResponse;
-import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.message.KvResponseParts;
-import dev.quorate.api.message.LeaseMessages;
-import dev.quorate.api.message.LockMessages;
 import dev.quorate.api.message.MaintenanceMessages;
 import dev.quorate.api.message.ResponseMessages;
-import dev.quorate.api.model.EmptyRequest;
 import dev.quorate.api.model.Leader;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.SnapshotResponse;
-import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.rpc.AuthMethods;
+import dev.quorate.api.rpc.ClusterMethods;
+import dev.quorate.api.rpc.ElectionMethods;
+import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.LeaseMethods;
+import dev.quorate.api.rpc.LockMethods;
+import dev.quorate.api.rpc.MaintenanceMethods;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.api.rpc.WatchMethods;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** The RPCs of the v3 API that this server implements. Constants; thread-safe. */
+/** Binds each RPC of the v3 API to the service that answers it. Constants; thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class RpcTable {
     /** Stream of watch requests and events. */
-    public static final StreamRpc WATCH = new StreamRpc("etcdserverpb.Watch/Watch", Rpc.Kind.BIDI_STREAMING);
+    public static final StreamRpc WATCH = new StreamRpc(WatchMethods.WATCH);
 
     /** Stream of lease renewals, each with one response. */
-    public static final StreamRpc LEASE_KEEP_ALIVE =
-            new StreamRpc("etcdserverpb.Lease/LeaseKeepAlive", Rpc.Kind.BIDI_STREAMING);
+    public static final StreamRpc LEASE_KEEP_ALIVE = new StreamRpc(LeaseMethods.KEEP_ALIVE);
 
     /** Stream of the leaders of an election. */
-    public static final StreamRpc OBSERVE = new StreamRpc("v3electionpb.Election/Observe", Rpc.Kind.SERVER_STREAMING);
-
-    private static final int RESPONSE_BYTES = 128;
+    public static final StreamRpc OBSERVE = new StreamRpc(ElectionMethods.OBSERVE);
 
     /** All RPCs. */
-    public static final List<Rpc> ALL = Stream.<List<Rpc>>of(
-                    kv(),
-                    List.of(WATCH),
-                    lease(),
-                    cluster(),
-                    maintenance(),
-                    auth(),
-                    users(),
-                    roles(),
-                    lock(),
-                    election())
-            .flatMap(List::stream)
-            .toList();
+    public static final List<Rpc> ALL = List.of(
+            keys(KvMethods.RANGE, RpcTable::range),
+            new ServerStreamRpc<>(
+                    KvMethods.RANGE_STREAM,
+                    (api, request, memory) ->
+                            api.kv().within(memory).rangeStream(request).thenApply(Chunks::new)),
+            keys(
+                    KvMethods.PUT,
+                    (api, request, memory) -> api.kv().within(memory).put(request)),
+            keys(
+                    KvMethods.DELETE_RANGE,
+                    (api, request, memory) -> api.kv().within(memory).deleteRange(request)),
+            keys(
+                    KvMethods.TXN,
+                    (api, request, memory) -> api.kv().within(memory).txn(request)),
+            unary(KvMethods.COMPACT, (api, request) -> api.kv().compact(request)),
+            WATCH,
+            unary(LeaseMethods.GRANT, (api, request) -> api.leases().grant(request)),
+            unary(LeaseMethods.REVOKE, (api, request) -> api.leases().revoke(request.id())),
+            LEASE_KEEP_ALIVE,
+            unary(LeaseMethods.TIME_TO_LIVE, (api, request) -> api.leases().timeToLive(request.id(), request.keys())),
+            unary(LeaseMethods.LEASES, (api, request) -> api.leases().leases()),
+            unary(
+                    ClusterMethods.MEMBER_ADD,
+                    (api, request) -> api.cluster().memberAdd(request.peerUrls(), request.learner())),
+            unary(ClusterMethods.MEMBER_REMOVE, (api, request) -> api.cluster().memberRemove(request.id())),
+            unary(
+                    ClusterMethods.MEMBER_UPDATE,
+                    (api, request) -> api.cluster().memberUpdate(request.id(), request.peerUrls())),
+            unary(ClusterMethods.MEMBER_LIST, (api, request) -> api.cluster().memberList(request.linearizable())),
+            unary(ClusterMethods.MEMBER_PROMOTE, (api, request) -> api.cluster().memberPromote(request.id())),
+            unary(MaintenanceMethods.ALARM, (api, request) -> api.maintenance().alarm(request)),
+            unary(MaintenanceMethods.STATUS, (api, request) -> api.maintenance().status()),
+            unary(
+                    MaintenanceMethods.DEFRAGMENT,
+                    (api, request) -> api.maintenance().defragment()),
+            unary(MaintenanceMethods.HASH, (api, request) -> api.maintenance().hash()),
+            unary(
+                    MaintenanceMethods.HASH_KV,
+                    (api, request) -> api.maintenance().hashKv(request.revision())),
+            new ServerStreamRpc<>(
+                    MaintenanceMethods.SNAPSHOT,
+                    (api, request, memory) -> api.maintenance().snapshot().thenApply(SnapshotChunks::new)),
+            unary(
+                    MaintenanceMethods.MOVE_LEADER,
+                    (api, request) -> api.maintenance().moveLeader(request.targetId())),
+            unary(
+                    MaintenanceMethods.DOWNGRADE,
+                    (api, request) -> api.maintenance().downgrade(request.action(), request.version())),
+            unary(AuthMethods.ENABLE, (api, request) -> api.auth().enable()),
+            unary(AuthMethods.DISABLE, (api, request) -> api.auth().disable()),
+            unary(AuthMethods.STATUS, (api, request) -> api.auth().status()),
+            unary(
+                    AuthMethods.AUTHENTICATE,
+                    (api, request) -> api.auth().authenticate(request.name(), request.password())),
+            unary(AuthMethods.USER_ADD, (api, request) -> api.auth().userAdd(request)),
+            unary(AuthMethods.USER_GET, (api, request) -> api.auth().userGet(request.name())),
+            unary(AuthMethods.USER_LIST, (api, request) -> api.auth().userList()),
+            unary(AuthMethods.USER_DELETE, (api, request) -> api.auth().userDelete(request.name())),
+            unary(AuthMethods.USER_CHANGE_PASSWORD, (api, request) -> api.auth().userChangePassword(request)),
+            unary(
+                    AuthMethods.USER_GRANT_ROLE,
+                    (api, request) -> api.auth().userGrantRole(request.user(), request.role())),
+            unary(
+                    AuthMethods.USER_REVOKE_ROLE,
+                    (api, request) -> api.auth().userRevokeRole(request.user(), request.role())),
+            unary(AuthMethods.ROLE_ADD, (api, request) -> api.auth().roleAdd(request.name())),
+            unary(AuthMethods.ROLE_GET, (api, request) -> api.auth().roleGet(request.name())),
+            unary(AuthMethods.ROLE_LIST, (api, request) -> api.auth().roleList()),
+            unary(AuthMethods.ROLE_DELETE, (api, request) -> api.auth().roleDelete(request.name())),
+            unary(
+                    AuthMethods.ROLE_GRANT_PERMISSION,
+                    (api, request) -> api.auth().roleGrantPermission(request.role(), request.permission())),
+            unary(
+                    AuthMethods.ROLE_REVOKE_PERMISSION,
+                    (api, request) -> api.auth().roleRevokePermission(request.role(), request.range())),
+            unary(LockMethods.LOCK, (api, request) -> api.locks().lock(request.name(), request.lease())),
+            unary(LockMethods.UNLOCK, (api, request) -> api.locks().unlock(request.key())),
+            unary(
+                    ElectionMethods.CAMPAIGN,
+                    (api, request) -> api.elections().campaign(request.name(), request.lease(), request.value())),
+            unary(
+                    ElectionMethods.PROCLAIM,
+                    (api, request) -> withLeader(
+                            request.leader(), leader -> api.elections().proclaim(leader, request.value()))),
+            unary(ElectionMethods.LEADER, (api, request) -> api.elections().leader(request.name())),
+            OBSERVE,
+            unary(ElectionMethods.RESIGN, (api, request) -> withLeader(request.leader(), api.elections()::resign)));
 
     private RpcTable() {}
 
-    private static List<Rpc> kv() {
-        return List.of(
-                new UnaryRpc<>(
-                        "etcdserverpb.KV/Range", true, KvMessages::range, RpcTable::range, KvResponseParts::encode),
-                new ServerStreamRpc(
-                        "etcdserverpb.KV/RangeStream",
-                        false,
-                        (services, request, memory) -> services.kv()
-                                .within(memory)
-                                .rangeStream(KvMessages.range(request))
-                                .thenApply(Chunks::new)),
-                new UnaryRpc<>(
-                        "etcdserverpb.KV/Put",
-                        false,
-                        KvMessages::put,
-                        (services, request, memory) ->
-                                services.kv().within(memory).put(request),
-                        KvResponseParts::encode),
-                new UnaryRpc<>(
-                        "etcdserverpb.KV/DeleteRange",
-                        false,
-                        KvMessages::deleteRange,
-                        (services, request, memory) ->
-                                services.kv().within(memory).deleteRange(request),
-                        KvResponseParts::encode),
-                new UnaryRpc<>(
-                        "etcdserverpb.KV/Txn",
-                        false,
-                        KvMessages::txn,
-                        (services, request, memory) ->
-                                services.kv().within(memory).txn(request),
-                        KvResponseParts::encode),
-                unary(
-                        "etcdserverpb.KV/Compact",
-                        KvMessages::compaction,
-                        (services, request) -> services.kv().compact(request),
-                        ResponseMessages::write));
-    }
-
-    private static List<Rpc> lease() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Lease/LeaseGrant",
-                        LeaseMessages::grantRequest,
-                        (services, request) -> services.leases().grant(request),
-                        LeaseMessages::write),
-                unary(
-                        "etcdserverpb.Lease/LeaseRevoke",
-                        LeaseMessages::revokeRequest,
-                        (services, request) -> services.leases().revoke(request.id()),
-                        LeaseMessages::write),
-                LEASE_KEEP_ALIVE,
-                unary(
-                        "etcdserverpb.Lease/LeaseTimeToLive",
-                        LeaseMessages::timeToLiveRequest,
-                        (services, request) -> services.leases().timeToLive(request.id(), request.keys()),
-                        LeaseMessages::write),
-                unary(
-                        "etcdserverpb.Lease/LeaseLeases",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.leases().leases(),
-                        LeaseMessages::write));
-    }
-
-    private static List<Rpc> cluster() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Cluster/MemberAdd",
-                        ClusterMessages::addRequest,
-                        (services, request) -> services.cluster().memberAdd(request.peerUrls(), request.learner()),
-                        ClusterMessages::write),
-                unary(
-                        "etcdserverpb.Cluster/MemberRemove",
-                        ClusterMessages::removeRequest,
-                        (services, request) -> services.cluster().memberRemove(request.id()),
-                        ClusterMessages::write),
-                unary(
-                        "etcdserverpb.Cluster/MemberUpdate",
-                        ClusterMessages::updateRequest,
-                        (services, request) -> services.cluster().memberUpdate(request.id(), request.peerUrls()),
-                        ClusterMessages::write),
-                unary(
-                        "etcdserverpb.Cluster/MemberList",
-                        ClusterMessages::listRequest,
-                        (services, request) -> services.cluster().memberList(request.linearizable()),
-                        ClusterMessages::write),
-                unary(
-                        "etcdserverpb.Cluster/MemberPromote",
-                        ClusterMessages::promoteRequest,
-                        (services, request) -> services.cluster().memberPromote(request.id()),
-                        ClusterMessages::write));
-    }
-
-    private static List<Rpc> maintenance() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Maintenance/Alarm",
-                        MaintenanceMessages::alarmRequest,
-                        (services, request) -> services.maintenance().alarm(request),
-                        MaintenanceMessages::write),
-                new UnaryRpc<>(
-                        "etcdserverpb.Maintenance/Status",
-                        true,
-                        RpcTable::emptyRequest,
-                        (services, request, memory) -> services.maintenance().status(),
-                        RpcTable.<StatusResponse>inOnePart(MaintenanceMessages::write)),
-                unary(
-                        "etcdserverpb.Maintenance/Defragment",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.maintenance().defragment(),
-                        RpcTable::emptyResponse),
-                unary(
-                        "etcdserverpb.Maintenance/Hash",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.maintenance().hash(),
-                        MaintenanceMessages::write),
-                unary(
-                        "etcdserverpb.Maintenance/HashKV",
-                        MaintenanceMessages::hashKvRequest,
-                        (services, request) -> services.maintenance().hashKv(request.revision()),
-                        MaintenanceMessages::write),
-                new ServerStreamRpc("etcdserverpb.Maintenance/Snapshot", true, (services, request, memory) -> {
-                    request.skipAll();
-                    return services.maintenance().snapshot().thenApply(SnapshotChunks::new);
-                }),
-                unary(
-                        "etcdserverpb.Maintenance/MoveLeader",
-                        MaintenanceMessages::moveLeaderRequest,
-                        (services, request) -> services.maintenance().moveLeader(request.targetId()),
-                        RpcTable::emptyResponse),
-                unary(
-                        "etcdserverpb.Maintenance/Downgrade",
-                        MaintenanceMessages::downgradeRequest,
-                        (services, request) -> services.maintenance().downgrade(request.action(), request.version()),
-                        MaintenanceMessages::write));
-    }
-
-    private static List<Rpc> auth() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Auth/AuthEnable",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.auth().enable(),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/AuthDisable",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.auth().disable(),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/AuthStatus",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.auth().status(),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/Authenticate",
-                        AuthMessages::authenticateRequest,
-                        (services, request) -> services.auth().authenticate(request.name(), request.password()),
-                        AuthMessages::write));
-    }
-
-    private static List<Rpc> users() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Auth/UserAdd",
-                        AuthMessages::userAddRequest,
-                        (services, request) -> services.auth().userAdd(request),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserGet",
-                        AuthMessages::nameRequest,
-                        (services, request) -> services.auth().userGet(request.name()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserList",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.auth().userList(),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserDelete",
-                        AuthMessages::nameRequest,
-                        (services, request) -> services.auth().userDelete(request.name()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserChangePassword",
-                        AuthMessages::userChangePasswordRequest,
-                        (services, request) -> services.auth().userChangePassword(request),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserGrantRole",
-                        AuthMessages::userRoleRequest,
-                        (services, request) -> services.auth().userGrantRole(request.user(), request.role()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/UserRevokeRole",
-                        AuthMessages::userRoleRequest,
-                        (services, request) -> services.auth().userRevokeRole(request.user(), request.role()),
-                        AuthMessages::write));
-    }
-
-    private static List<Rpc> roles() {
-        return List.of(
-                unary(
-                        "etcdserverpb.Auth/RoleAdd",
-                        AuthMessages::nameRequest,
-                        (services, request) -> services.auth().roleAdd(request.name()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/RoleGet",
-                        AuthMessages::nameRequest,
-                        (services, request) -> services.auth().roleGet(request.name()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/RoleList",
-                        RpcTable::emptyRequest,
-                        (services, request) -> services.auth().roleList(),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/RoleDelete",
-                        AuthMessages::nameRequest,
-                        (services, request) -> services.auth().roleDelete(request.name()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/RoleGrantPermission",
-                        AuthMessages::roleGrantPermissionRequest,
-                        (services, request) ->
-                                services.auth().roleGrantPermission(request.role(), request.permission()),
-                        AuthMessages::write),
-                unary(
-                        "etcdserverpb.Auth/RoleRevokePermission",
-                        AuthMessages::roleRevokePermissionRequest,
-                        (services, request) -> services.auth().roleRevokePermission(request.role(), request.range()),
-                        AuthMessages::write));
-    }
-
-    private static List<Rpc> lock() {
-        return List.of(
-                unary(
-                        "v3lockpb.Lock/Lock",
-                        LockMessages::lockRequest,
-                        (services, request) -> services.locks().lock(request.name(), request.lease()),
-                        LockMessages::write),
-                unary(
-                        "v3lockpb.Lock/Unlock",
-                        LockMessages::unlockRequest,
-                        (services, request) -> services.locks().unlock(request.key()),
-                        LockMessages::write));
-    }
-
-    private static List<Rpc> election() {
-        return List.of(
-                unary(
-                        "v3electionpb.Election/Campaign",
-                        ElectionMessages::campaignRequest,
-                        (services, request) ->
-                                services.elections().campaign(request.name(), request.lease(), request.value()),
-                        ElectionMessages::write),
-                unary(
-                        "v3electionpb.Election/Proclaim",
-                        ElectionMessages::proclaimRequest,
-                        (services, request) -> withLeader(
-                                request.leader(), leader -> services.elections().proclaim(leader, request.value())),
-                        ElectionMessages::write),
-                unary(
-                        "v3electionpb.Election/Leader",
-                        ElectionMessages::leaderRequest,
-                        (services, request) -> services.elections().leader(request.name()),
-                        ElectionMessages::write),
-                OBSERVE,
-                unary(
-                        "v3electionpb.Election/Resign",
-                        ElectionMessages::resignRequest,
-                        (services, request) -> withLeader(request.leader(), services.elections()::resign),
-                        ElectionMessages::write));
-    }
-
-    private static <Q, A> Rpc unary(
-            String name,
-            Function<ProtoReader, Q> decoder,
-            BiFunction<Services, Q, CompletableFuture<A>> method,
-            BiConsumer<ProtoWriter, A> encoder) {
+    private static <Q, A> Rpc unary(Method<Q, A> method, BiFunction<Services, Q, CompletableFuture<A>> call) {
         return new UnaryRpc<>(
-                name,
-                false,
-                decoder,
-                (services, request, memory) -> method.apply(services, request),
-                inOnePart(encoder));
+                method,
+                (api, request, memory) -> call.apply(api, request),
+                response -> EncodedResponse.of(method.response().encode(response)));
     }
 
-    private static <A> Function<A, EncodedResponse> inOnePart(BiConsumer<ProtoWriter, A> encoder) {
-        return response -> {
-            ProtoWriter writer = new ProtoWriter(RESPONSE_BYTES);
-            encoder.accept(writer, response);
-            return EncodedResponse.of(writer.toBytes());
-        };
+    /** Binds an RPC whose response can be large: its records are not copied, and count in the account of the call. */
+    private static <Q, A extends ResponseOp> Rpc keys(Method<Q, A> method, ServiceCall<Q, A> call) {
+        return new UnaryRpc<>(method, call, KvResponseParts::encode);
     }
 
     /** A learner serves only serializable reads. */
@@ -377,14 +163,6 @@ public final class RpcTable {
                 ? CompletableFuture.failedFuture(EtcdError.ELECTION_LEADER_MISSING.exception())
                 : method.apply(leader);
     }
-
-    private static EmptyRequest emptyRequest(ProtoReader reader) {
-        reader.skipAll();
-        return new EmptyRequest();
-    }
-
-    /** As in etcd, the responses to Defragment and MoveLeader have no header. */
-    private static void emptyResponse(ProtoWriter writer, Void response) {}
 
     private record Chunks(RangeStream stream) implements ResponseStream {
         @Override

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.wire.rpc;
 
-import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.EncodedResponse;
+import dev.quorate.api.rpc.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apiguardian.api.API;
@@ -17,37 +18,13 @@ import org.apiguardian.api.API;
  *
  * @param <Q> type of the request
  * @param <A> type of the response
- * @param name full gRPC name
- * @param servedByLearners whether a learner serves the RPC
- * @param decoder decodes a request
- * @param method calls the service
+ * @param method the RPC
+ * @param service answers a request
  * @param encoder encodes a response; the result may share memory with it
  */
 @API(status = API.Status.INTERNAL)
-public record UnaryRpc<Q, A>(
-        String name,
-        boolean servedByLearners,
-        Function<ProtoReader, Q> decoder,
-        Method<Q, A> method,
-        Function<A, EncodedResponse> encoder)
+public record UnaryRpc<Q, A>(Method<Q, A> method, ServiceCall<Q, A> service, Function<A, EncodedResponse> encoder)
         implements Rpc {
-    /**
-     * Method of a service.
-     *
-     * @param <Q> type of the request
-     * @param <A> type of the response
-     */
-    @FunctionalInterface
-    public interface Method<Q, A> {
-        /** Calls the service. A method whose response can be large passes the account of the call on. */
-        CompletableFuture<A> apply(Services services, Q request, ResponseMemory memory);
-    }
-
-    @Override
-    public Kind kind() {
-        return Kind.UNARY;
-    }
-
     /**
      * Decodes a request and calls the service.
      *
@@ -57,8 +34,8 @@ public record UnaryRpc<Q, A>(
      * @return the response. Fails with {@link dev.quorate.api.error.EtcdException} for expected outcomes
      * @throws dev.quorate.api.bytes.MalformedProtoException if the request is malformed
      */
-    public CompletableFuture<A> call(Services services, ProtoReader request, ResponseMemory memory) {
-        return method.apply(services, decoder.apply(request), memory);
+    public CompletableFuture<A> call(Services services, Bytes request, ResponseMemory memory) {
+        return service.apply(services, method.request().decode(request), memory);
     }
 
     /**

@@ -10,8 +10,8 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
-import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.message.EncodedResponse;
+import dev.quorate.api.rpc.ElectionMethods;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -159,12 +159,11 @@ final class GatewayCall {
     }
 
     private CompletableFuture<? extends Responses> open(Bytes message) {
-        if (method.rpc() instanceof ServerStreamRpc stream) {
-            return stream.call(settings.services().as(caller()), new ProtoReader(message), memory)
+        if (method.rpc() instanceof ServerStreamRpc<?> stream) {
+            return stream.call(settings.services().as(caller()), message, memory)
                     .thenApply(source -> new ProducedResponses(source, memory, settings.loop(), settings.pool()));
         } else if (method.rpc().equals(RpcTable.OBSERVE)) {
-            Bytes name =
-                    ElectionMessages.leaderRequest(new ProtoReader(message)).name();
+            Bytes name = ElectionMethods.OBSERVE.request().decode(message).name();
             return CompletableFuture.completedFuture(
                     new LeaderResponses(streamServices().elections(), name, settings.loop()));
         }
@@ -287,9 +286,8 @@ final class GatewayCall {
         admit();
         Services services = settings.services().as(caller());
         CompletableFuture<A> response = message.length() <= SHORT_BYTES
-                ? rpc.call(services, new ProtoReader(message), memory)
-                : CompletableFuture.supplyAsync(
-                                () -> rpc.call(services, new ProtoReader(message), memory), settings.pool())
+                ? rpc.call(services, message, memory)
+                : CompletableFuture.supplyAsync(() -> rpc.call(services, message, memory), settings.pool())
                         .thenCompose(Function.identity());
         request.disconnected().thenRun(() -> response.cancel(false));
         if (timeoutNanos == Long.MAX_VALUE) {

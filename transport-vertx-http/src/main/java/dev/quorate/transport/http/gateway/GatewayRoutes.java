@@ -31,7 +31,7 @@ public final class GatewayRoutes implements RouteSet {
     private final MemoryShare responses;
     private final boolean certificateUsers;
     private final Metrics metrics;
-    private final Map<GatewayMethod, RpcCounters> counters = new HashMap<>();
+    private final Map<String, RpcCounters> counters = new HashMap<>();
 
     /**
      * Creates the routes.
@@ -103,7 +103,7 @@ public final class GatewayRoutes implements RouteSet {
         } else if (!request.method().equals("POST")) {
             return refuse(StatusCode.UNIMPLEMENTED, "Method Not Allowed");
         }
-        RpcCounters calls = counters.computeIfAbsent(method, first -> countersOf(method));
+        RpcCounters calls = counters.computeIfAbsent(method.rpc().name(), first -> countersOf(method));
         return new GatewayCall(settings, method, calls, request, responses).serve();
     }
 

@@ -2,13 +2,10 @@
 package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.memory.Outbox;
-import dev.quorate.api.message.LeaseMessages;
-import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.rpc.LeaseMethods;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,15 +30,12 @@ record KeepAliveResponses(Leases leases, Supplier<CompletableFuture<Optional<Byt
         if (request.isEmpty()) {
             return CompletableFuture.completedFuture(request);
         }
-        return leases.keepAlive(LeaseMessages.keepAliveRequest(new ProtoReader(request.get()))
-                        .id())
-                .thenApplyAsync(KeepAliveResponses::encode, loop);
-    }
-
-    private static Optional<Bytes> encode(LeaseKeepAliveResponse response) {
-        ProtoWriter writer = new ProtoWriter();
-        LeaseMessages.write(writer, response);
-        return Optional.of(writer.toBytes());
+        return leases.keepAlive(
+                        LeaseMethods.KEEP_ALIVE.request().decode(request.get()).id())
+                .thenApplyAsync(
+                        response ->
+                                Optional.of(LeaseMethods.KEEP_ALIVE.response().encode(response)),
+                        loop);
     }
 
     private static Optional<Bytes> end(Throwable failure) {

@@ -2,11 +2,11 @@
 package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.message.ElectionMessages;
 import dev.quorate.api.model.LeaderResponse;
+import dev.quorate.api.rpc.ElectionMethods;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -74,9 +74,7 @@ final class LeaderResponses implements Responses, Elections.Observer {
             }
             latest = null;
             requested = null;
-            ProtoWriter writer = new ProtoWriter();
-            ElectionMessages.write(writer, leader);
-            waiting.complete(Optional.of(writer.toBytes()));
+            waiting.complete(Optional.of(ElectionMethods.OBSERVE.response().encode(leader)));
         } else if (cause != null) {
             requested = null;
             waiting.completeExceptionally(cause);
