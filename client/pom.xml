@@ -9,6 +9,7 @@
 
   <properties>
     <module.name>dev.quorate.client</module.name>
+    <forbidden.excluded>dev/quorate/client/SystemScheduler.class</forbidden.excluded>
   </properties>
 
   <dependencies>

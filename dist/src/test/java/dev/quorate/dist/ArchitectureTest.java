@@ -194,6 +194,7 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
                 new Line(List.of(CONNECT), List.of(API, "dev.quorate.security"), 4),
+                new Line(List.of("dev.quorate.client"), List.of(API, "dev.quorate.client.channel"), 15),
                 new Line(List.of("dev.quorate.client.channel"), List.of(API), 2),
                 new Line(List.of("dev.quorate.client.dns"), List.of(API, "javax.naming.."), 1),
                 new Line(List.of("dev.quorate.client.grpc"), List.of(API, "dev.quorate.client.channel", "io.grpc"), 4),

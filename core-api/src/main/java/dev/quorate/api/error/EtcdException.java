@@ -3,6 +3,7 @@ package dev.quorate.api.error;
 
 import java.util.concurrent.CompletionException;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Expected failure of a request, with the status code and text that clients receive. It has no stack trace, because it
@@ -13,6 +14,7 @@ public final class EtcdException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final StatusCode code;
+    private final boolean unprocessed;
 
     /**
      * Creates the exception of a listed error.
@@ -30,8 +32,13 @@ public final class EtcdException extends RuntimeException {
      * @param text text for clients
      */
     public EtcdException(StatusCode code, String text) {
+        this(code, text, false);
+    }
+
+    private EtcdException(StatusCode code, @Nullable String text, boolean unprocessed) {
         super(text, null, false, false);
         this.code = code;
+        this.unprocessed = unprocessed;
     }
 
     /**
@@ -61,5 +68,33 @@ public final class EtcdException extends RuntimeException {
      */
     public boolean is(EtcdError error) {
         return code == error.code() && error.text().equals(getMessage());
+    }
+
+    /** Returns the same failure for a request that is known not to have been processed. */
+    @API(status = API.Status.INTERNAL)
+    public EtcdException unprocessed() {
+        return new EtcdException(code, getMessage(), true);
+    }
+
+    /**
+     * Returns whether a write that has failed in this way may have taken effect, or may still do so. If not, it was
+     * refused or never sent. {@link EtcdError#NO_SPACE} leaves it open, because etcd may report it after the change.
+     */
+    public boolean isOutcomeUnknown() {
+        return !unprocessed
+                && switch (code) {
+                    case CANCELED, DEADLINE_EXCEEDED, UNAVAILABLE, INTERNAL, RESOURCE_EXHAUSTED, ABORTED -> true;
+                    case UNKNOWN -> !isListed() || is(EtcdError.TIMEOUT_LEADER_TRANSFER);
+                    default -> false;
+                };
+    }
+
+    private boolean isListed() {
+        for (EtcdError error : EtcdError.values()) {
+            if (is(error)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

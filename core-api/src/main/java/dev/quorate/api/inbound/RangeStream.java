@@ -21,4 +21,7 @@ public interface RangeStream {
      */
     @Nullable
     RangeResponse next();
+
+    /** Gives up the remaining chunks. Only a stream of a remote member holds something until its end. */
+    default void close() {}
 }

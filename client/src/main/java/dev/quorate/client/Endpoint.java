@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.rpc.ClusterMethods;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One endpoint, with what the client knows about it. Thread-safe. */
+final class Endpoint {
+    private static final long PROBE_NANOS = 1_000_000_000;
+
+    final String url;
+    final Channel channel;
+
+    /** Time of the last response to a call that requires a leader. */
+    volatile long heardNanos;
+
+    /** Time before which round robin prefers the other endpoints. */
+    volatile long avoidedUntilNanos;
+
+    private final Consumer<Endpoint> onClosed;
+    private int calls; // guarded by this, like the fields below
+    private boolean retired;
+    private @Nullable Probe probe;
+
+    Endpoint(String url, Channel channel, long nowNanos, Consumer<Endpoint> onClosed) {
+        this.url = url;
+        this.channel = channel;
+        this.heardNanos = nowNanos;
+        this.avoidedUntilNanos = nowNanos;
+        this.onClosed = onClosed;
+    }
+
+    /** Keeps the channel open until {@link #release}. */
+    synchronized void acquire() {
+        calls++;
+    }
+
+    void release() {
+        boolean unused;
+        synchronized (this) {
+            unused = --calls == 0 && retired;
+        }
+        if (unused) {
+            channel.close();
+            onClosed.accept(this);
+        }
+    }
+
+    /** Closes the channel after its last call, so that no write loses its response. */
+    void retire() {
+        synchronized (this) {
+            retired = true;
+            calls++;
+        }
+        release();
+    }
+
+    synchronized boolean isRetired() {
+        return retired;
+    }
+
+    /** Sends a call that a member answers at once, unless it is frozen. Returns its failure. */
+    CompletableFuture<@Nullable EtcdException> probe(Map<String, String> metadata) {
+        Probe started;
+        synchronized (this) {
+            if (probe != null && !probe.result.isDone()) {
+                return probe.result;
+            }
+            started = new Probe();
+            probe = started;
+        }
+        CallOptions options = new CallOptions(metadata, PROBE_NANOS, ResponseMemory.UNLIMITED);
+        channel.start(ClusterMethods.MEMBER_LIST, options, Bytes.EMPTY, started);
+        return started.result;
+    }
+
+    private static final class Probe implements Channel.Listener {
+        final CompletableFuture<@Nullable EtcdException> result = new CompletableFuture<>();
+
+        @Override
+        public void onResponse(Bytes response) {}
+
+        @Override
+        public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+            result.complete(failure);
+        }
+    }
+}

@@ -1,0 +1,469 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call or a stream, with all of its attempts. This class alone decides whether a failure leads to another attempt.
+ *
+ * <p>An attempt gets a token, then an endpoint, and then lets the subclass {@link #send}. Unless a method says
+ * otherwise, it is called only in a task of {@link #execute}.
+ */
+abstract class Exchange extends Serial {
+    private static final String API_VERSION = "3.7";
+    private static final long BACKOFF_NANOS_MIN = 25_000_000;
+    private static final long BACKOFF_NANOS_MAX = 500_000_000;
+    private static final long SECOND = 1_000_000_000;
+    private static final int LOGINS_MAX = 3;
+
+    /** Time of silence after which a stream that may be idle checks its member. */
+    static final long IDLE_NANOS = 5 * SECOND;
+
+    final Calls calls;
+    final Scheduler scheduler;
+    private final Session session;
+    private final Method<?, ?> method;
+    private final boolean needsLeader;
+    private @Nullable Attempt attempt; // null while the exchange is not active
+    private @Nullable Future<?> limitTimer;
+    private long deadlineNanos;
+    private int failures; // in a row, like the next two
+    private int leaderless;
+    private int logins;
+
+    Exchange(Calls calls, Method<?, ?> method, boolean needsLeader) {
+        this.calls = calls;
+        this.session = calls.session();
+        this.scheduler = session.settings.scheduler();
+        this.method = method;
+        // Without retries, a call had better wait at its member for the election. A stream would wait for ever.
+        this.needsLeader = needsLeader && (session.settings.retries() || method.kind() != Method.Kind.UNARY);
+    }
+
+    /** Sends the first requests of an attempt. If it sends none, the exchange stops. */
+    abstract void onReady();
+
+    abstract void onResponse(Bytes response);
+
+    /** Called when the exchange has stopped for a failure. */
+    abstract void onFailure(EtcdException failure);
+
+    /** Returns whether the requests may be sent again although a member may have processed them. */
+    boolean isRepeatable() {
+        return true;
+    }
+
+    /** Called when the member has ended the call with success. */
+    void onComplete() {
+        broken(new EtcdException(StatusCode.UNAVAILABLE, "the server has ended the stream"), false);
+    }
+
+    /** Starts the first attempt, unless the exchange is active. */
+    final void begin() {
+        if (attempt == null) {
+            session.exchanges.add(this);
+            failures = 0;
+            leaderless = 0;
+            logins = 0;
+            attempt = new Attempt();
+            attempt.run();
+        }
+    }
+
+    /** Makes the exchange fail after the time limit of its calls, counted from now. */
+    final void startClock() {
+        long limit = calls.timeLimitNanos();
+        if (limit != Calls.NO_LIMIT) {
+            deadlineNanos = scheduler.nanos() + limit;
+            limitTimer = scheduler.schedule(() -> execute(this::expire), limit);
+        }
+    }
+
+    final void stopClock() {
+        if (limitTimer != null) {
+            limitTimer.cancel(false);
+            limitTimer = null;
+        }
+    }
+
+    private boolean isLate() {
+        return limitTimer != null && scheduler.nanos() - deadlineNanos >= 0;
+    }
+
+    private void expire() {
+        Attempt last = attempt;
+        if (last != null && isLate()) {
+            if (last.call == null) {
+                session.endpoints.warn();
+            } else if (canMove()) {
+                last.probe(); // or calls with short limits would never leave a frozen member
+            }
+            interrupt(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception());
+        }
+    }
+
+    /** Returns whether {@link #send} is possible. */
+    final boolean isReady() {
+        return attempt != null && attempt.endpoint != null;
+    }
+
+    final void send(Bytes request) {
+        Objects.requireNonNull(attempt).send(request);
+    }
+
+    /** Allows one more response. */
+    final void pull() {
+        if (attempt != null && attempt.call != null) {
+            attempt.call.next();
+        }
+    }
+
+    /** Cancels the attempt and the timers. The exchange may begin again. */
+    final void stop() {
+        stopClock();
+        if (attempt != null) {
+            attempt.end();
+            attempt = null;
+            session.exchanges.remove(this);
+        }
+    }
+
+    /** Ends the exchange with {@code CANCELED}. May be called from any thread. */
+    final void abort() {
+        execute(() -> interrupt(EtcdError.CONTEXT_CANCELED.exception()));
+    }
+
+    /** Aborts the exchange if its caller cancels a future. May be called from any thread. */
+    final void abortWith(CompletableFuture<?> result) {
+        var unused = result.whenComplete((value, failure) -> {
+            if (failure != null) {
+                abort();
+            }
+        });
+    }
+
+    private void interrupt(EtcdException failure) {
+        if (attempt != null) {
+            fail(attempt.call == null ? failure.unprocessed() : failure);
+        }
+    }
+
+    private void fail(EtcdException failure) {
+        stop();
+        onFailure(failure);
+    }
+
+    @Override
+    final void onCrash(Throwable cause) {
+        fail(asFailure(cause));
+    }
+
+    static EtcdException asFailure(Throwable cause) {
+        String what = cause instanceof MalformedProtoException ? "the server has sent a malformed response: " : "";
+        return new EtcdException(StatusCode.INTERNAL, what + FailureText.of(cause));
+    }
+
+    /** Ends the attempt, and begins the next one if that is safe and may help. */
+    final void broken(EtcdException failure, boolean unsent) {
+        Attempt last = Objects.requireNonNull(attempt);
+        boolean noLeader = failure.is(EtcdError.NO_LEADER);
+        boolean learner = EtcdError.NOT_SUPPORTED_FOR_LEARNER.text().equals(failure.getMessage()); // the code varies
+        boolean dropped = failure.is(EtcdError.PROPOSAL_DROPPED);
+        boolean unprocessed = unsent || learner || dropped || (noLeader && needsLeader);
+        boolean unavailable = learner || dropped || isUnavailable(failure);
+        if (unavailable && last.endpoint != null) {
+            session.endpoints.leave(last.endpoint);
+        }
+        leaderless = noLeader ? leaderless + 1 : leaderless;
+        boolean hopeless = (learner && session.endpoints.size() == 1)
+                || (noLeader && !calls.awaitsLeader() && leaderless >= session.endpoints.size());
+        if (session.isClosed()) {
+            interrupt(EtcdError.CONTEXT_CANCELED.exception());
+        } else if (isLate()
+                || (limitTimer != null
+                        && last.call != null
+                        && failure.code() == StatusCode.DEADLINE_EXCEEDED
+                        && method.kind() == Method.Kind.UNARY)) {
+            deadlineNanos = scheduler.nanos();
+            expire(); // the channel or the member has noticed the limit first
+        } else if (last.call != null && canLogIn(failure.getMessage()) && isRestartable()) {
+            logInAgain();
+        } else if (session.settings.retries()
+                && unavailable
+                && !hopeless
+                && (unprocessed ? isRestartable() : isRepeatable())) {
+            retry();
+        } else {
+            fail(unprocessed ? failure.unprocessed() : failure);
+        }
+    }
+
+    /** Returns whether the exchange can start from its beginning, which it cannot once it has passed on a part. */
+    boolean isRestartable() {
+        return true;
+    }
+
+    private boolean isUnavailable(EtcdException failure) {
+        StatusCode code = failure.code();
+        return code == StatusCode.UNAVAILABLE
+                || code == StatusCode.CANCELED // by a member that stops; this client ignores the end of its own
+                || (code == StatusCode.INTERNAL && method.kind() != Method.Kind.UNARY); // a reset of the stream
+    }
+
+    /** Returns whether an error text refuses a token that a login would replace. */
+    final boolean canLogIn(@Nullable String error) {
+        return error != null
+                && logins < LOGINS_MAX
+                && calls.token() == null
+                && session.logsIn()
+                && (error.endsWith(EtcdError.INVALID_AUTH_TOKEN.text())
+                        || error.endsWith(EtcdError.AUTH_OLD_REVISION.text())
+                        || error.endsWith(EtcdError.USER_EMPTY.text()));
+    }
+
+    /** Starts the next attempt with a new token. */
+    final void logInAgain() {
+        logins++;
+        session.discard(Objects.requireNonNull(attempt).token);
+        next(0);
+    }
+
+    /** Notes that a member has accepted the token. */
+    final void accepted() {
+        logins = 0;
+    }
+
+    /** Tries each endpoint at once, and then waits longer with each round. */
+    private void retry() {
+        int round = ++failures / session.endpoints.size();
+        long ceiling = round == 0 ? 0 : Math.min(BACKOFF_NANOS_MIN << Math.min(round - 1, 8), BACKOFF_NANOS_MAX);
+        next(ceiling - new SplittableRandom(scheduler.nanos()).nextLong(ceiling / 2 + 1));
+    }
+
+    private void next(long delayNanos) {
+        Objects.requireNonNull(attempt).end();
+        Attempt next = new Attempt();
+        attempt = next;
+        if (delayNanos == 0) {
+            execute(next);
+        } else {
+            next.after(delayNanos);
+        }
+    }
+
+    /** Returns whether the exchange could use another endpoint than that of its attempt. */
+    final boolean canMove() {
+        return session.settings.retries() && (session.endpoints.size() > 1 || isRetired());
+    }
+
+    final boolean isRetired() {
+        return attempt != null && attempt.endpoint != null && attempt.endpoint.isRetired();
+    }
+
+    /** Gives up an attempt whose member does not answer. */
+    final void move() {
+        broken(new EtcdException(StatusCode.UNAVAILABLE, "the server does not answer"), false);
+    }
+
+    /** Returns the time of silence after which {@link #onSilence} is called. It grows, so that a slow call can end. */
+    long patienceNanos() {
+        return SECOND << Math.min(failures, 6);
+    }
+
+    /** Starts the time of silence anew. */
+    final void awaitResponse(long nanos) {
+        Objects.requireNonNull(attempt).after(nanos);
+    }
+
+    /** Finds out whether the member still works, unless other calls show that. */
+    void onSilence() {
+        Attempt silent = Objects.requireNonNull(attempt);
+        long remaining = Objects.requireNonNull(silent.endpoint).heardNanos + patienceNanos() - scheduler.nanos();
+        if (isRetired() && isRepeatable()) {
+            move();
+        } else if (remaining > 0 || !canMove()) {
+            awaitResponse(remaining > 0 ? remaining : patienceNanos());
+        } else {
+            awaitResponse(patienceNanos() + SECOND);
+            silent.probe();
+        }
+    }
+
+    /** One attempt. What arrives after its end is ignored. */
+    private final class Attempt implements Runnable, Channel.Listener {
+        private String token = "";
+        private @Nullable Endpoint endpoint;
+        private Channel.@Nullable Call call;
+        private @Nullable Future<?> timer;
+        private long sentNanos;
+        private boolean ended;
+
+        /** Starts the attempt, or checks one that is silent. */
+        @Override
+        public void run() {
+            if (ended) {
+                return;
+            } else if (call != null) {
+                onSilence();
+            } else if (session.isClosed()) {
+                interrupt(EtcdError.CONTEXT_CANCELED.exception());
+            } else if (calls.token() != null) {
+                connect(calls.token());
+            } else {
+                await(session.token(), this::connect);
+            }
+        }
+
+        private void connect(String received) {
+            token = received;
+            await(session.endpoints.choose(), this::connected);
+        }
+
+        private void connected(Endpoint chosen) {
+            if (isLate()) {
+                expire();
+                return;
+            }
+            chosen.acquire();
+            endpoint = chosen;
+            onReady();
+            if (call == null && !ended) {
+                stop();
+            }
+        }
+
+        private <T> void await(CompletableFuture<T> step, Consumer<T> then) {
+            if (step.isDone() && !step.isCompletedExceptionally()) {
+                then.accept(step.join());
+                return;
+            }
+            var unused = step.whenComplete((result, failure) -> execute(() -> {
+                if (ended) {
+                    return;
+                } else if (failure == null) {
+                    then.accept(result);
+                } else {
+                    unprepared((EtcdException) EtcdException.causeOf(failure));
+                }
+            }));
+        }
+
+        /** Handles a failure to log in or to connect. The shared login has a time limit of its own. */
+        private void unprepared(EtcdException failure) {
+            session.endpoints.warn();
+            boolean passing =
+                    failure.code() == StatusCode.DEADLINE_EXCEEDED || failure.is(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+            broken(passing ? new EtcdException(StatusCode.UNAVAILABLE, FailureText.of(failure)) : failure, true);
+        }
+
+        void send(Bytes request) {
+            if (call != null) {
+                call.send(request);
+                return;
+            }
+            sentNanos = scheduler.nanos();
+            boolean limited = limitTimer != null && method.kind() == Method.Kind.UNARY;
+            CallOptions options = new CallOptions(
+                    metadata(token, needsLeader), limited ? Math.max(1, deadlineNanos - sentNanos) : 0, calls.memory());
+            call = Objects.requireNonNull(endpoint).channel.start(method, options, request, this);
+            if (canMove() || (session.settings.retries() && method.kind() != Method.Kind.UNARY)) {
+                after(patienceNanos());
+            }
+        }
+
+        private static Map<String, String> metadata(String token, boolean needsLeader) {
+            Map<String, String> metadata = new HashMap<>();
+            metadata.put("client-api-version", API_VERSION);
+            if (!token.isEmpty()) {
+                metadata.put("token", token);
+            }
+            if (needsLeader) {
+                metadata.put("hasleader", "true");
+            }
+            return metadata;
+        }
+
+        @Override
+        public void onResponse(Bytes response) {
+            execute(() -> {
+                if (!ended) {
+                    leaderless = 0;
+                    if (needsLeader) {
+                        Objects.requireNonNull(endpoint).heardNanos = scheduler.nanos();
+                    }
+                    Exchange.this.onResponse(response);
+                }
+            });
+        }
+
+        @Override
+        public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+            execute(() -> {
+                if (ended) {
+                    return;
+                }
+                if (scheduler.nanos() - sentNanos > SECOND) {
+                    failures = 0; // the attempt was slow enough to need no back-off
+                }
+                if (failure == null) {
+                    onComplete();
+                } else {
+                    broken(failure, unprocessed);
+                }
+            });
+        }
+
+        /** Leaves the endpoint if it is frozen or has no leader. A write stays, because it may still be answered. */
+        void probe() {
+            Endpoint probed = Objects.requireNonNull(endpoint);
+            var unused = probed.probe(metadata(token, true))
+                    .thenAccept(failure -> execute(() -> {
+                        if (failure == null
+                                || !(isUnavailable(failure) || failure.code() == StatusCode.DEADLINE_EXCEEDED)) {
+                            probed.heardNanos = scheduler.nanos();
+                            return;
+                        }
+                        session.endpoints.leave(probed);
+                        if (!ended && isRepeatable() && (needsLeader || !failure.is(EtcdError.NO_LEADER))) {
+                            move();
+                        }
+                    }));
+        }
+
+        void after(long nanos) {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timer = scheduler.schedule(() -> execute(this), nanos);
+        }
+
+        void end() {
+            ended = true;
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            if (call != null) {
+                call.cancel();
+            }
+            if (endpoint != null) {
+                endpoint.release();
+            }
+        }
+    }
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews a lease after each third of its TTL, and reports its loss. Works with any {@link Leases}. Thread-safe.
+ *
+ * <p>The lease counts as held until nine tenths of its TTL after the last successful renewal was <em>sent</em>. That
+ * needs only the clock, so a holder learns of the loss before another one can follow, even if it reaches no member. A
+ * loss is final.
+ */
+@API(status = API.Status.INTERNAL)
+public final class LeaseKeeper implements AutoCloseable {
+    private static final long RETRY_NANOS = 100_000_000;
+
+    private final Leases leases;
+    private final long id;
+    private final Scheduler scheduler;
+    private final Consumer<LeaseKeepAliveResponse> onRenewal;
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private long validUntilNanos; // guarded by this, like the fields below
+    private boolean ended;
+    private Future<?> expiry = CompletableFuture.completedFuture(null);
+    private Future<?> renewal = CompletableFuture.completedFuture(null); // its timer or its call
+
+    private LeaseKeeper(Leases leases, long id, Scheduler scheduler, Consumer<LeaseKeepAliveResponse> onRenewal) {
+        this.leases = leases;
+        this.id = id;
+        this.scheduler = scheduler;
+        this.onRenewal = onRenewal;
+    }
+
+    /** Grants a lease and keeps it. */
+    public static CompletableFuture<LeaseKeeper> grant(Leases leases, long ttlSeconds, Scheduler scheduler) {
+        CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
+        long sentNanos = scheduler.nanos();
+        then(
+                leases.grant(new LeaseGrantRequest(ttlSeconds, 0)),
+                result,
+                granted -> new LeaseKeeper(leases, granted.id(), scheduler, response -> {})
+                        .start(sentNanos, granted.ttlSeconds(), result));
+        return result;
+    }
+
+    /**
+     * Renews an existing lease now and keeps it.
+     *
+     * @param onRenewal called for each successful renewal; must not block
+     * @return fails with {@code LEASE_NOT_FOUND}, or as the first renewal does
+     */
+    public static CompletableFuture<LeaseKeeper> keep(
+            Leases leases, long id, Scheduler scheduler, Consumer<LeaseKeepAliveResponse> onRenewal) {
+        CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
+        new LeaseKeeper(leases, id, scheduler, onRenewal).renewFirst(result);
+        return result;
+    }
+
+    private static <T> void then(CompletableFuture<T> call, CompletableFuture<?> result, Consumer<T> next) {
+        var unused = call.thenAccept(next).exceptionally(failure -> {
+            result.completeExceptionally(EtcdException.causeOf(failure));
+            return null;
+        });
+        var unusedToo = result.whenComplete((keeper, failure) -> call.cancel(false));
+    }
+
+    private void renewFirst(CompletableFuture<LeaseKeeper> result) {
+        long sentNanos = scheduler.nanos();
+        then(leases.keepAlive(id), result, response -> {
+            if (response.ttlSeconds() <= 0) {
+                throw EtcdError.LEASE_NOT_FOUND.exception();
+            }
+            onRenewal.accept(response);
+            start(sentNanos, response.ttlSeconds(), result);
+        });
+    }
+
+    private void start(long sentNanos, long ttlSeconds, CompletableFuture<LeaseKeeper> result) {
+        if (scheduler.nanos() - sentNanos > nanos(ttlSeconds) / 3 * 2) {
+            renewFirst(result); // the call has waited, as for a connection, so it proves too little
+            return;
+        }
+        extend(sentNanos, ttlSeconds);
+        if (!result.complete(this)) {
+            close();
+        }
+    }
+
+    private static long nanos(long seconds) {
+        return Math.min(TimeUnit.SECONDS.toNanos(seconds), Long.MAX_VALUE / 4);
+    }
+
+    private synchronized void extend(long sentNanos, long ttlSeconds) {
+        long now = scheduler.nanos();
+        validUntilNanos = sentNanos + nanos(ttlSeconds) / 10 * 9;
+        expiry.cancel(false);
+        expiry = scheduler.schedule(this::expire, validUntilNanos - now);
+        renewal = scheduler.schedule(this::renew, sentNanos + nanos(ttlSeconds) / 3 - now);
+    }
+
+    private void renew() {
+        if (!isHeld()) {
+            return;
+        }
+        long sentNanos = scheduler.nanos();
+        CompletableFuture<LeaseKeepAliveResponse> call = leases.keepAlive(id);
+        boolean wanted;
+        synchronized (this) {
+            renewal = call;
+            wanted = !ended;
+        }
+        if (!wanted) {
+            call.cancel(false);
+        }
+        var unused = call.whenComplete((response, failure) -> renewed(sentNanos, failure == null ? response : null));
+    }
+
+    private void renewed(long sentNanos, @Nullable LeaseKeepAliveResponse response) {
+        synchronized (this) {
+            if (!isHeld()) {
+                return; // the timer reports the loss
+            } else if (response == null) {
+                renewal = scheduler.schedule(this::renew, RETRY_NANOS);
+                return;
+            } else if (response.ttlSeconds() > 0) {
+                extend(sentNanos, response.ttlSeconds());
+            } else {
+                validUntilNanos = sentNanos;
+            }
+        }
+        if (response.ttlSeconds() > 0) {
+            onRenewal.accept(response);
+        } else {
+            expire();
+        }
+    }
+
+    private void expire() {
+        if (!isHeld() && end()) {
+            lost.complete(null);
+        }
+    }
+
+    private boolean end() {
+        Future<?> pending;
+        synchronized (this) {
+            if (ended) {
+                return false;
+            }
+            ended = true;
+            expiry.cancel(false);
+            pending = renewal;
+        }
+        pending.cancel(false);
+        return true;
+    }
+
+    /** Returns the id of the lease. */
+    public long id() {
+        return id;
+    }
+
+    /** Returns whether the lease counts as held. It reads the clock, so it is right after a pause of the JVM too. */
+    public synchronized boolean isHeld() {
+        return !ended && scheduler.nanos() - validUntilNanos < 0;
+    }
+
+    /** Completes when the lease is lost, but not after {@link #close}. Callbacks must not block. */
+    public CompletionStage<Void> lost() {
+        return lost.minimalCompletionStage();
+    }
+
+    /** Stops the renewals. Does not revoke the lease. */
+    @Override
+    public void close() {
+        end();
+    }
+}

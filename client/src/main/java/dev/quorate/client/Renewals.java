@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.model.LeaseKeepAliveRequest;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.rpc.LeaseMethods;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * Renewals of many leases on one stream. A lease has at most one request in flight. Callers who come meanwhile share
+ * the next one, so a response always proves a renewal after the call.
+ */
+final class Renewals extends Exchange {
+    private static final long PATIENCE_NANOS = 500_000_000;
+    private static final long UNUSED_NANOS = 30_000_000_000L;
+
+    private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
+    private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
+    private int moves; // since the last response
+
+    Renewals(Calls calls) {
+        super(calls, LeaseMethods.KEEP_ALIVE, calls.session().settings.retries());
+    }
+
+    /** Renews a lease. May be called from any thread. */
+    CompletableFuture<LeaseKeepAliveResponse> renew(long id, long limitNanos) {
+        CompletableFuture<LeaseKeepAliveResponse> result = new CompletableFuture<>();
+        execute(() -> {
+            waiting.computeIfAbsent(id, key -> new HashSet<>()).add(result);
+            if (isReady()) {
+                sendIfDue(id);
+            } else {
+                begin();
+            }
+        });
+        Future<?> timer = limitNanos == Calls.NO_LIMIT
+                ? null
+                : scheduler.schedule(
+                        () -> result.completeExceptionally(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception()),
+                        limitNanos);
+        var unused = result.whenComplete((response, failure) -> {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            if (failure != null) {
+                execute(() -> forget(id, result));
+            }
+        });
+        return result;
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private void forget(long id, CompletableFuture<LeaseKeepAliveResponse> result) {
+        waiting.computeIfPresent(id, (key, callers) -> callers.remove(result) && callers.isEmpty() ? null : callers);
+        sent.getOrDefault(id, new HashSet<>()).remove(result);
+        if (!isReady() && waiting.isEmpty() && sent.values().stream().allMatch(Set::isEmpty)) {
+            sent.clear();
+            stop();
+        }
+    }
+
+    private void sendIfDue(long id) {
+        if (!sent.containsKey(id) && waiting.containsKey(id)) {
+            sent.put(id, waiting.remove(id));
+            send(LeaseMethods.KEEP_ALIVE.request().encode(new LeaseKeepAliveRequest(id)));
+            if (sent.size() == 1) {
+                awaitResponse(patienceNanos());
+            }
+        }
+    }
+
+    /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
+    @Override
+    long patienceNanos() {
+        return sent.isEmpty()
+                ? UNUSED_NANOS
+                : PATIENCE_NANOS << Math.min(moves / calls.session().endpoints.size(), 4);
+    }
+
+    @Override
+    void onSilence() {
+        if (sent.isEmpty()) {
+            stop();
+        } else if (canMove()) {
+            moves++;
+            move();
+        } else {
+            awaitResponse(patienceNanos());
+        }
+    }
+
+    @Override
+    void onReady() {
+        sent.forEach((id, callers) -> {
+            if (!callers.isEmpty()) {
+                waiting.computeIfAbsent(id, key -> new HashSet<>()).addAll(callers);
+            }
+        });
+        sent.clear();
+        List.copyOf(waiting.keySet()).forEach(this::sendIfDue);
+    }
+
+    @Override
+    void onResponse(Bytes message) {
+        LeaseKeepAliveResponse response = LeaseMethods.KEEP_ALIVE.response().decode(message);
+        Set<CompletableFuture<LeaseKeepAliveResponse>> callers = sent.remove(response.id());
+        accepted();
+        moves = 0;
+        sendIfDue(response.id());
+        awaitResponse(patienceNanos());
+        pull();
+        if (isRetired() && canMove()) {
+            move();
+        }
+        if (callers != null) {
+            callers.forEach(caller -> caller.complete(response));
+        }
+    }
+
+    /** A member ends the stream with the error of the oldest request. Such an error does not concern later ones. */
+    @Override
+    void onFailure(EtcdException failure) {
+        List<CompletableFuture<LeaseKeepAliveResponse>> failed = new ArrayList<>();
+        boolean ofOldest = failure.code() == StatusCode.PERMISSION_DENIED && !sent.isEmpty();
+        if (ofOldest) {
+            failed.addAll(sent.remove(sent.keySet().iterator().next()));
+        } else {
+            sent.values().forEach(failed::addAll);
+            waiting.values().forEach(failed::addAll);
+            sent.clear();
+            waiting.clear();
+        }
+        failed.forEach(caller -> caller.completeExceptionally(failure));
+        if (!sent.isEmpty() || !waiting.isEmpty()) {
+            begin();
+        }
+    }
+}

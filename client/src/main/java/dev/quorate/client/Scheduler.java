@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import java.util.concurrent.Future;
+import org.apiguardian.api.API;
+
+/** Clock and timer. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public interface Scheduler {
+    /** Returns a scheduler of the system's time. Its daemon thread exists only while there are tasks. */
+    static Scheduler create() {
+        return new SystemScheduler();
+    }
+
+    /** Returns a time that never goes back, in nanoseconds since an arbitrary origin. */
+    long nanos();
+
+    /** Runs a task later, unless the result is canceled. The task must not block. */
+    Future<?> schedule(Runnable task, long delayNanos);
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.AuthenticateRequest;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.rpc.AuthMethods;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.channel.Channel;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** State that all views of a client share: endpoints, the login and the calls in progress. Thread-safe. */
+final class Session {
+    /** Limits of the renewal streams, one per token. A proxy cannot check the tokens that it passes on. */
+    private static final int RENEWALS_MAX = 1000;
+
+    private static final int TOKEN_CHARS_MAX = 4 << 20;
+
+    final RemoteSettings settings;
+    final Endpoints endpoints;
+    final Set<Exchange> exchanges = ConcurrentHashMap.newKeySet();
+
+    private final Function<String, ? extends Channel> channels;
+    private final Set<Session> children = ConcurrentHashMap.newKeySet();
+    private final Map<@Nullable String, Renewals> renewals = new LinkedHashMap<>(16, 0.75f, true);
+    private @Nullable Session parent;
+    private long tokenChars; // guarded by this, like the renewals and the fields below
+    private @Nullable CompletableFuture<String> token;
+    private @Nullable Future<?> following;
+    private volatile boolean closed;
+
+    Session(List<String> urls, Function<String, ? extends Channel> channels, RemoteSettings settings) {
+        this.settings = settings;
+        this.channels = channels;
+        this.endpoints = new Endpoints(urls, channels, settings);
+        this.token = logsIn()
+                ? null
+                : CompletableFuture.completedFuture(settings.credentials().token());
+    }
+
+    boolean logsIn() {
+        return !settings.credentials().user().isEmpty()
+                && !settings.credentials().password().isEmpty();
+    }
+
+    /** Returns the token; empty if the cluster has no authentication. Calls that need a login share one. */
+    CompletableFuture<String> token() {
+        CompletableFuture<String> login;
+        synchronized (this) {
+            if (token != null && !token.isCompletedExceptionally()) {
+                return token;
+            }
+            login = new CompletableFuture<>();
+            token = login;
+        }
+        AuthenticateRequest request = new AuthenticateRequest(
+                settings.credentials().user(), settings.credentials().password());
+        var unused = new Calls(this)
+                .as("")
+                .call(AuthMethods.AUTHENTICATE, request)
+                .whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        login.complete(response.token());
+                    } else if (failure instanceof EtcdException known && known.is(EtcdError.AUTH_NOT_ENABLED)) {
+                        login.complete("");
+                    } else {
+                        login.completeExceptionally(failure);
+                    }
+                });
+        return login;
+    }
+
+    /** Makes the next call log in, unless a token that a member has refused is already replaced. */
+    synchronized void discard(String refused) {
+        if (token != null && token.isDone() && !token.isCompletedExceptionally() && refused.equals(token.join())) {
+            token = null;
+        }
+    }
+
+    /** Returns the renewal stream for the token of some calls. Beyond the limits, the least recently used one ends. */
+    Renewals renewals(Calls calls) {
+        List<Renewals> evicted = new ArrayList<>();
+        Renewals found;
+        synchronized (this) {
+            found = renewals.get(calls.token());
+            if (found == null) {
+                tokenChars += length(calls.token());
+                while (!renewals.isEmpty() && (renewals.size() >= RENEWALS_MAX || tokenChars > TOKEN_CHARS_MAX)) {
+                    String oldest = renewals.keySet().iterator().next();
+                    tokenChars -= length(oldest);
+                    evicted.add(renewals.remove(oldest));
+                }
+                found = new Renewals(new Calls(this).as(calls.token()));
+                renewals.put(calls.token(), found);
+            }
+        }
+        for (Renewals stream : evicted) {
+            stream.abort();
+        }
+        return found;
+    }
+
+    private static int length(@Nullable String token) {
+        return token == null ? 0 : token.length();
+    }
+
+    /** Schedules the next replacement of the endpoints with those of the member list. */
+    synchronized void followMembers() {
+        if (!closed) {
+            following = settings.scheduler().schedule(this::listMembers, Calls.nanos(settings.followInterval()));
+        }
+    }
+
+    private void listMembers() {
+        var unused = new RemoteCluster(new Calls(this))
+                .memberList(true)
+                .thenAccept(response -> {
+                    List<String> urls = new ArrayList<>();
+                    for (Member member : response.members()) {
+                        urls.addAll(member.learner() ? List.of() : member.clientUrls());
+                    }
+                    endpoints.set(urls);
+                })
+                .whenComplete((done, failure) -> {
+                    followMembers();
+                    if (failure != null && !closed) {
+                        settings.warnings()
+                                .accept("cannot update the endpoints: "
+                                        + FailureText.of(EtcdException.causeOf(failure)));
+                    }
+                });
+    }
+
+    /** Returns a session with one endpoint, which ends with this one at the latest. */
+    Session child(String url) {
+        Session child = new Session(List.of(url), channels, settings);
+        child.parent = this;
+        children.add(child);
+        if (closed) {
+            child.close();
+        }
+        return child;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            if (following != null) {
+                following.cancel(false);
+            }
+        }
+        for (Exchange exchange : exchanges) {
+            exchange.abort();
+        }
+        for (Session child : children) {
+            child.close();
+        }
+        if (parent != null) {
+            parent.children.remove(this);
+        }
+        endpoints.close();
+    }
+}
