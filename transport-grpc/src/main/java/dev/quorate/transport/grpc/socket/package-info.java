@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Socket options of Netty that the client ports, the peer transport and the proxies share. */
+/** Uses of Netty's sockets that do not concern gRPC: options of connections, and the notification of systemd. */
 @NullMarked
 package dev.quorate.transport.grpc.socket;
 

@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
@@ -15,7 +16,6 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -67,14 +67,7 @@ final class StatsPages {
 
     private String leaderTimes(Duration uptime) {
         Instant since = Instant.ofEpochMilli(wallMillis.getAsLong() - uptime.toMillis());
-        return ",\"uptime\":\"" + format(uptime) + "\",\"startTime\":\"" + since + "\"";
-    }
-
-    /** Formats a duration as Go does. */
-    private static String format(Duration uptime) {
-        String hours = uptime.toHours() > 0 ? uptime.toHours() + "h" : "";
-        String minutes = uptime.toMinutes() > 0 ? uptime.toMinutesPart() + "m" : "";
-        return hours + minutes + uptime.toSecondsPart() + String.format(Locale.ROOT, ".%03ds", uptime.toMillisPart());
+        return ",\"uptime\":\"" + DurationText.format(uptime.toNanos()) + "\",\"startTime\":\"" + since + "\"";
     }
 
     CompletableFuture<Page> leader(HttpRequest request) {

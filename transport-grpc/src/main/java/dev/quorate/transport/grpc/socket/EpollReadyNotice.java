@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.socket;
 
 import dev.quorate.api.platform.ReadinessNotifier;
 import io.netty.bootstrap.Bootstrap;

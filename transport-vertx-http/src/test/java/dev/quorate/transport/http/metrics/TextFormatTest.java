@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.http;
+package dev.quorate.transport.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

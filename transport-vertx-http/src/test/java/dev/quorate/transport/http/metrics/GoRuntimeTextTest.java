@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.http;
+package dev.quorate.transport.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class GoRuntimeTextTest {
-    private final PrometheusMetrics metrics = new PrometheusMetrics();
+    private final Registry metrics = new Registry();
 
     /** Fails if a series appears twice. */
     private Map<String, Double> scrape() {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.http;
+package dev.quorate.transport.http.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.api.platform.Metrics;
