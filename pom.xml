@@ -49,6 +49,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- Time limit of each test and life-cycle method without @Timeout. The thread dump names a test that ignores the interrupt. -->
+    <test.timeout>10m</test.timeout>
+    <test.limits>
+      junit.jupiter.execution.timeout.default = ${test.timeout}
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+    </test.limits>
+
     <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -207,6 +214,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Fails a module whose tests hang. Far above the duration of any module. -->
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+            <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           </configuration>
         </plugin>
         <plugin>

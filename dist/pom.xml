@@ -106,6 +106,7 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${failsafe.timeout}</forkedProcessTimeoutInSeconds>
+          <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           <forkCount>${failsafe.forks}</forkCount>
           <environmentVariables><QUORATE_JAVA_OPTS>${failsafe.java.options}</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>

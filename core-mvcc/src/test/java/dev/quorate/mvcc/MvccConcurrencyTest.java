@@ -15,6 +15,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.api.waiting.Conditions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -66,11 +67,8 @@ class MvccConcurrencyTest {
         Random random = new Random(seed);
         long reads = 0;
         long last = 0;
+        Conditions.await("the first round", () -> done.get() || fixture.store.revision() >= KEYS + 2);
         while (!done.get()) {
-            if (fixture.store.revision() < KEYS + 2) {
-                Thread.onSpinWait();
-                continue;
-            }
             long revision =
                     random.nextBoolean() ? 0 : Math.max(KEYS + 2L, fixture.store.revision() - random.nextInt(4));
             RangeRequest request = RangeRequest.builder(ALL)

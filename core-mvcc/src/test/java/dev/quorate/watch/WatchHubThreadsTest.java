@@ -10,7 +10,9 @@ import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.mvcc.RevisionChanges;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -59,10 +61,11 @@ class WatchHubThreadsTest {
             hub.catchUp();
         }
         committed = true;
-        while (running.get() > 0) {
+        Conditions.holdsWithin(Duration.ofMinutes(2), Duration.ZERO, () -> {
             hub.catchUp();
-            Thread.onSpinWait();
-        }
+            return running.get() == 0;
+        });
+        assertThat(running.get()).as("clients that still wait for events").isZero();
         for (Thread client : clients) {
             client.join();
         }

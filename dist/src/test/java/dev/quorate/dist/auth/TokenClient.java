@@ -4,6 +4,7 @@ package dev.quorate.dist.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quorate.dist.harness.Member;
+import dev.quorate.dist.harness.Rpc;
 import dev.quorate.wire.etcdserverpb.AuthenticateRequest;
 import dev.quorate.wire.etcdserverpb.AuthenticateResponse;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
@@ -14,7 +15,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -27,8 +27,7 @@ final class TokenClient implements AutoCloseable {
     private final ManagedChannel channel;
 
     TokenClient(Member member) {
-        channel =
-                NettyChannelBuilder.forTarget(member.endpoint()).usePlaintext().build();
+        channel = Rpc.channel(member.endpoint());
     }
 
     private <Q extends Message, A extends Message> A call(String method, Q request, A response, String token) {

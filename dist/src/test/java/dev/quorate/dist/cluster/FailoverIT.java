@@ -4,8 +4,8 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
-import dev.quorate.dist.harness.Conditions;
 import dev.quorate.dist.harness.Member;
 import dev.quorate.dist.harness.Rpc;
 import dev.quorate.dist.harness.TestPrograms;
@@ -14,9 +14,9 @@ import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,7 +79,7 @@ class FailoverIT {
         try {
             for (Member member : cluster.members()) {
                 if (!member.equals(leader)) {
-                    ManagedChannel channel = channel(member);
+                    ManagedChannel channel = Rpc.channel(member.endpoint());
                     followers.add(channel);
                     Rpc.call(channel, put(ByteString.copyFromUtf8("warm-up")), RESPONSE_MILLIS_MAX);
                 }
@@ -120,7 +119,7 @@ class FailoverIT {
                         acknowledged.put(key, System.nanoTime() - start);
                     }
                 });
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                Conditions.pause(Duration.ofMillis(10));
             }
             return Map.copyOf(acknowledged);
         } finally {
@@ -152,7 +151,7 @@ class FailoverIT {
                 .setKeysOnly(true)
                 .setSerializable(true)
                 .build();
-        ManagedChannel channel = channel(member);
+        ManagedChannel channel = Rpc.channel(member.endpoint());
         try {
             Conditions.await(expected.size() + " acknowledged keys at the restarted member " + member.name(), () -> {
                 RangeResponse response = (RangeResponse) Rpc.call(channel, request, RESPONSE_MILLIS_MAX);
@@ -164,10 +163,6 @@ class FailoverIT {
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    private static ManagedChannel channel(Member member) {
-        return NettyChannelBuilder.forTarget(member.endpoint()).usePlaintext().build();
     }
 
     private static long longestGapMillis(Map<ByteString, Long> acknowledged) {

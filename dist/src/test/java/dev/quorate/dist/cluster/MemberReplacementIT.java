@@ -3,6 +3,7 @@ package dev.quorate.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
 import dev.quorate.dist.harness.LoopbackNetwork;
 import dev.quorate.dist.harness.Member;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * reconfiguration".
  */
 class MemberReplacementIT {
-    private static final int ATTEMPTS_MAX = 400;
-    private static final long ATTEMPT_PAUSE_NANOS = 50_000_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path work;
@@ -177,11 +175,9 @@ class MemberReplacementIT {
 
     /** Retries a command while the cluster is unhealthy. Members count as healthy after five seconds of connection. */
     private static Program whenHealthy(Member member, String... arguments) throws IOException, InterruptedException {
-        Program result = member.etcdctl(arguments);
-        for (int i = 0; i < ATTEMPTS_MAX && result.err().contains("unhealthy cluster"); i++) {
-            LockSupport.parkNanos(ATTEMPT_PAUSE_NANOS);
-            result = member.etcdctl(arguments);
-        }
-        return result;
+        return Conditions.retry(
+                "a healthy cluster",
+                () -> member.etcdctl(arguments),
+                result -> !result.err().contains("unhealthy cluster"));
     }
 }

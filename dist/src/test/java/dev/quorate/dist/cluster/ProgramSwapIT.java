@@ -4,8 +4,8 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
-import dev.quorate.dist.harness.Conditions;
 import dev.quorate.dist.harness.Member;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.dist.harness.Transports;

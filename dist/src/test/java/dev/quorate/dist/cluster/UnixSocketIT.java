@@ -4,10 +4,10 @@ package dev.quorate.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,20 +36,13 @@ class UnixSocketIT {
         String cluster = IntStream.range(0, SIZE)
                 .mapToObj(each -> "m" + each + "=" + peer(each))
                 .collect(Collectors.joining(","));
-        Path home = Files.createDirectories(work.resolve("m" + member));
-        ProcessBuilder command = new ProcessBuilder(
-                        TestPrograms.quorate().toString(),
-                        "--name=m" + member,
-                        "--data-dir=" + home.resolve("data"),
-                        "--listen-client-urls=" + client(scheme, member),
-                        "--advertise-client-urls=" + client(scheme, member),
-                        "--auto-tls=" + scheme.equals("unixs"),
-                        "--listen-peer-urls=" + peer(member),
-                        "--initial-advertise-peer-urls=" + peer(member),
-                        "--initial-cluster=" + cluster,
-                        "--peer-transport=" + transport)
-                .directory(work.toFile());
-        return ServerProcess.spawn(command, home, 0);
+        return ServerCommand.quorate(work.resolve("m" + member))
+                .member("m" + member, peer(member))
+                .cluster(cluster)
+                .clients(client(scheme, member), 0)
+                .flags("--auto-tls=" + scheme.equals("unixs"), "--peer-transport=" + transport)
+                .process(builder -> builder.directory(work.toFile()))
+                .spawn();
     }
 
     @ParameterizedTest

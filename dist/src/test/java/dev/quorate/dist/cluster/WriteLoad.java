@@ -2,6 +2,7 @@
 package dev.quorate.dist.cluster;
 
 import com.google.protobuf.Message;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Member;
 import dev.quorate.dist.harness.Rpc;
 import dev.quorate.wire.etcdserverpb.LeaseGrantRequest;
@@ -10,14 +11,13 @@ import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -53,10 +53,7 @@ final class WriteLoad implements AutoCloseable {
      */
     WriteLoad(List<Member> members, int writesPerSecond) {
         for (Member member : members) {
-            channels.add(NettyChannelBuilder.forTarget(member.endpoint())
-                    .usePlaintext()
-                    .maxInboundMessageSize(Integer.MAX_VALUE)
-                    .build());
+            channels.add(Rpc.channel(member.endpoint()));
         }
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
@@ -85,7 +82,7 @@ final class WriteLoad implements AutoCloseable {
             longestGapNanos.accumulateAndGet(gap, Math::max);
             written.incrementAndGet();
             next = Math.max(next + periodNanos, now - SECOND_NANOS);
-            LockSupport.parkNanos(next - now);
+            Conditions.pause(Duration.ofNanos(next - now));
         }
     }
 
@@ -104,7 +101,7 @@ final class WriteLoad implements AutoCloseable {
                 }
                 retries.incrementAndGet();
                 channel.resetConnectBackoff();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                Conditions.pause(Duration.ofMillis(20));
             }
         }
     }
@@ -138,7 +135,8 @@ final class WriteLoad implements AutoCloseable {
     void awaitMore(long more) throws InterruptedException {
         long target = count() + more;
         while (count() < target && failures.isEmpty()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            long next = Math.min(count() + 1, target);
+            Conditions.await("the next write", () -> count() >= next || !failures.isEmpty());
         }
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.dist.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -50,20 +51,16 @@ class DemoGuideIT {
                 authority.issue("server", CertificateSpec.named("server").addresses("127.0.0.1"));
         int port = FreePort.next();
         secureAddress = "127.0.0.1:" + FreePort.next();
-        Path folder = Files.createDirectory(work.resolve("v2"));
-        ProcessBuilder command = new ProcessBuilder(
-                TestPrograms.quorate().toString(),
-                "--enable-v2",
-                "--bcrypt-cost=4",
-                "--data-dir=" + folder.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port + ",https://" + secureAddress,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next(),
-                "--cert-file=" + own.cert(),
-                "--key-file=" + own.key(),
-                "--trusted-ca-file=" + authority.write("ca.crt"),
-                "--client-cert-auth");
-        withV2 = ServerProcess.launch(command, folder, port);
+        withV2 = ServerCommand.quorate(work.resolve("v2"))
+                .clients(ServerCommand.url(port) + ",https://" + secureAddress, port)
+                .advertise(ServerCommand.url(port))
+                .flags("--enable-v2", "--bcrypt-cost=4")
+                .flags(
+                        "--cert-file=" + own.cert(),
+                        "--key-file=" + own.key(),
+                        "--trusted-ca-file=" + authority.write("ca.crt"),
+                        "--client-cert-auth")
+                .start();
     }
 
     @AfterAll

@@ -7,7 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Program;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.server.embed.EmbeddedMember;

@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -97,7 +98,7 @@ class ConversionKillIT {
         if (whileReplacing) {
             Path writing = work.resolve(
                     engine.equals("bbolt") ? "data/member/snap/converting.tmp/db" : "data/member/discard-" + engine);
-            while (!Files.exists(writing) && !process.waitFor(1, TimeUnit.MILLISECONDS)) {}
+            Conditions.await("the first write", () -> Files.exists(writing) || !process.isAlive());
             try (WatchService changes = writing.getFileSystem().newWatchService()) {
                 work.resolve("data/member").register(changes, StandardWatchEventKinds.ENTRY_DELETE);
                 while (Files.exists(writing) && process.isAlive()) {

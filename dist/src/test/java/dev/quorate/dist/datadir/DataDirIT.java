@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.FileTrees;
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,20 +31,8 @@ class DataDirIT {
     }
 
     private Program tryToStart(String... flags) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(OURS, "--data-dir=" + data(), "--name=other"));
-        command.addAll(List.of(flags));
-        int port = FreePort.next();
-        command.add("--listen-client-urls=http://127.0.0.1:" + port);
-        command.add("--advertise-client-urls=http://127.0.0.1:" + port);
-        command.add("--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
-        return Program.run(command);
-    }
-
-    private static Program etcdctl(ServerProcess server, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + server.endpoint()));
-        command.addAll(List.of(words));
-        return Program.run(command);
+        return Program.run(
+                ServerCommand.quorate(work).flags("--name=other").flags(flags).words());
     }
 
     @Test
@@ -52,10 +40,10 @@ class DataDirIT {
         String tool = TestPrograms.etcdProgramOrSkip("etcd-dump-logs").toString();
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
             for (int i = 0; i < 5; i++) {
-                assertThat(etcdctl(server, "put", "key" + i, "value" + i).exitCode())
+                assertThat(server.etcdctl("put", "key" + i, "value" + i).exitCode())
                         .isZero();
             }
-            etcdctl(server, "del", "key1");
+            server.etcdctl("del", "key1");
             Program dumped = Program.run(List.of(tool, data().toString()));
             assertThat(dumped.exitCode()).as(dumped.err()).isZero();
             assertThat(dumped.out()).contains("ConfChangeAddNode", "cluster_member_attr_set", "cluster_version_set");
@@ -63,7 +51,7 @@ class DataDirIT {
                 assertThat(dumped.out()).contains("put:<key:\"key" + i + "\" value:\"value" + i + "\"");
             }
             assertThat(dumped.out()).contains("delete_range:<key:\"key1\"");
-            assertThat(etcdctl(server, "get", "key2", "--print-value-only").out())
+            assertThat(server.etcdctl("get", "key2", "--print-value-only").out())
                     .isEqualTo("value2\n");
         }
     }
@@ -81,28 +69,24 @@ class DataDirIT {
                 if (!program.equals(etcd)) {
                     assertThat(tryToStartEtcdOn(log).err()).contains("file already locked");
                 }
-                Program written = etcdctl(server, "put", "key", "value", "--command-timeout=60s");
+                Program written = server.etcdctl("put", "key", "value", "--command-timeout=60s");
                 assertThat(written.exitCode()).as("%s", written).isZero();
             }
         }
     }
 
     private Program tryToStartEtcdOn(Path log) throws IOException, InterruptedException {
-        String client = "http://127.0.0.1:" + FreePort.next();
-        return Program.run(List.of(
-                TestPrograms.etcdProgramOrSkip("etcd").toString(),
-                "--data-dir=" + work.resolve("etcd"),
-                "--wal-dir=" + log,
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()));
+        return Program.run(ServerCommand.of(TestPrograms.etcdProgramOrSkip("etcd"), work)
+                .dataDir(work.resolve("etcd"))
+                .flags("--wal-dir=" + log)
+                .words());
     }
 
     @Test
     void rejectsDataDirOfAnotherEngineWithoutChangingIt() throws IOException, InterruptedException {
         Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
         try (ServerProcess real = ServerProcess.start(etcd, work, List.of())) {
-            etcdctl(real, "put", "theirs", "kept");
+            real.etcdctl("put", "theirs", "kept");
             real.stop();
         }
         Map<String, String> before = FileTrees.content(data());
@@ -115,7 +99,7 @@ class DataDirIT {
             assertThat(FileTrees.content(data())).as("after " + storage).isEqualTo(before);
         }
         try (ServerProcess real = ServerProcess.start(etcd, work, List.of())) {
-            assertThat(etcdctl(real, "get", "theirs", "--print-value-only").out())
+            assertThat(real.etcdctl("get", "theirs", "--print-value-only").out())
                     .isEqualTo("kept\n");
         }
     }
@@ -131,12 +115,11 @@ class DataDirIT {
                     assertThat(hash(server)).as("start " + start).isEqualTo(hash);
                 }
                 for (int i = 0; i < 20; i++) {
-                    assertThat(etcdctl(server, "put", "key" + i, "value" + start)
-                                    .exitCode())
+                    assertThat(server.etcdctl("put", "key" + i, "value" + start).exitCode())
                             .isZero();
                 }
-                etcdctl(server, "del", "key" + start);
-                assertThat(etcdctl(server, "defrag").exitCode()).isZero();
+                server.etcdctl("del", "key" + start);
+                assertThat(server.etcdctl("defrag").exitCode()).isZero();
                 hash = hash(server);
                 if (start % 3 == 0) {
                     server.stop();
@@ -147,7 +130,7 @@ class DataDirIT {
     }
 
     private static String hash(ServerProcess server) throws IOException, InterruptedException {
-        Program hash = etcdctl(server, "endpoint", "hashkv", "-w", "json");
+        Program hash = server.etcdctl("endpoint", "hashkv", "-w", "json");
         assertThat(hash.out()).contains("\"hash\":");
         return hash.out().replaceAll(".*\"hash\":([0-9]+).*", "$1").strip();
     }
@@ -163,7 +146,7 @@ class DataDirIT {
                     "hashkv",
                     data().resolve("member/snap/db").toString()));
             assertThat(reader.exitCode()).as("waited for the lock: %s", reader).isEqualTo(124);
-            assertThat(etcdctl(server, "put", "key", "value").exitCode()).isZero();
+            assertThat(server.etcdctl("put", "key", "value").exitCode()).isZero();
         }
     }
 
@@ -248,12 +231,12 @@ class DataDirIT {
     @Test
     void ignoresInitialClusterFlagsAfterFirstStart() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
-            assertThat(etcdctl(server, "put", "before", "kept").exitCode()).isZero();
+            assertThat(server.etcdctl("put", "before", "kept").exitCode()).isZero();
             server.stop();
         }
         List<String> joining = List.of("--initial-cluster-state=existing", "--initial-cluster=x=http://127.0.0.1:1");
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, joining)) {
-            assertThat(etcdctl(server, "get", "before", "--print-value-only").out())
+            assertThat(server.etcdctl("get", "before", "--print-value-only").out())
                     .isEqualTo("kept\n");
         }
     }

@@ -2,14 +2,15 @@
 package dev.quorate.dist.durability;
 
 import com.google.protobuf.Message;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Rpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Connection to the members of a cluster. It uses one member and switches to the next one after a failure. */
@@ -48,7 +49,7 @@ final class ClusterConnection implements Client.Connection {
         }
         channels.get(current).resetConnectBackoff();
         current = (current + 1) % channels.size();
-        LockSupport.parkNanos(PAUSE_NANOS);
+        Conditions.pause(Duration.ofNanos(PAUSE_NANOS));
     }
 
     /**

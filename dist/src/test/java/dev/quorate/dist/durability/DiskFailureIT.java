@@ -14,7 +14,6 @@ import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,7 @@ class DiskFailureIT {
     void stopsWhenLogWriteFails(String storage) throws IOException, InterruptedException {
         List<String> flags = List.of("--storage=" + storage);
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
-            ManagedChannel channel = channel(server);
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             for (int i = 0; i < 40; i++) { // each write adds at least 4 KiB to the log
                 put(channel, i, 10);
             }
@@ -59,7 +58,7 @@ class DiskFailureIT {
         List<String> flags = List.of("--storage=" + storage);
         int last = 70;
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
-            ManagedChannel channel = channel(server);
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             for (int i = 0; i < last; i++) { // enough to start a new log segment just before the limit
                 put(channel, i, MEGABYTE);
             }
@@ -82,10 +81,6 @@ class DiskFailureIT {
         assertHolds(flags, last);
     }
 
-    private static ManagedChannel channel(ServerProcess server) {
-        return NettyChannelBuilder.forTarget(server.endpoint()).usePlaintext().build();
-    }
-
     private static void put(ManagedChannel channel, int number, int bytes) {
         Rpc.call(
                 channel,
@@ -104,7 +99,7 @@ class DiskFailureIT {
 
     private void assertHolds(List<String> flags, int count) throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
-            ManagedChannel channel = channel(server);
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             for (int i = 0; i < count; i++) {
                 RangeResponse found = (RangeResponse) Rpc.call(
                         channel,

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.durability;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
 import dev.quorate.dist.harness.Member;
 import dev.quorate.dist.harness.Network;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Faults of a cluster. Killed and suspended members run again when {@link #inject} returns. */
 enum Fault {
@@ -129,7 +129,7 @@ enum Fault {
             int one = cluster.members().indexOf(cluster.leader());
             for (int i = 0; i < 8; i++) {
                 isolate(cluster, one, i % 2 == 0);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50 + random.nextInt(700)));
+                Conditions.pause(Duration.ofMillis(50 + random.nextInt(700)));
             }
         }
     };
@@ -176,6 +176,6 @@ enum Fault {
     }
 
     private static void pauseRandomly(Random random) throws InterruptedException {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(HOLD_MILLIS_MAX)));
+        Conditions.pause(Duration.ofMillis(random.nextInt(HOLD_MILLIS_MAX)));
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.dist.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
 import dev.quorate.dist.harness.NamespaceNetwork;
 import dev.quorate.dist.harness.Network;
@@ -16,20 +17,19 @@ import dev.quorate.wire.etcdserverpb.PutResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FaultIT {
     private static final int CLIENTS = 9;
-    private static final int POLLS_MAX = 1200;
-    private static final int POLL_MILLIS = 50;
 
     /** Causes snapshots to lagging members, and several log segments. */
     private static final List<String> FLAGS =
@@ -74,7 +72,7 @@ class FaultIT {
         String round = "start";
         try (ClusterProcess cluster = new ClusterProcess(work, network, FLAGS)) {
             cluster.bootstrap(Collections.nCopies(members, TestPrograms.quorate()));
-            cluster.members().forEach(member -> channels.add(channel(member.endpoint())));
+            cluster.members().forEach(member -> channels.add(Rpc.channel(member.endpoint())));
             for (int i = 0; i < rounds; i++) {
                 if (faults.isEmpty()) {
                     faults.addAll(faultsFor(network));
@@ -137,13 +135,6 @@ class FaultIT {
                 .toList();
     }
 
-    private static ManagedChannel channel(String endpoint) {
-        return NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .build();
-    }
-
     /** Runs clients against the cluster and injects the fault while they are active. */
     private void load(ClusterProcess cluster, String name, Fault fault, Random random)
             throws IOException, InterruptedException {
@@ -183,21 +174,18 @@ class FaultIT {
 
     private void awaitMore(int revisions) throws InterruptedException {
         long target = knownRevision.get() + revisions;
-        for (int i = 0; knownRevision.get() < target; i++) {
-            assertThat(i)
-                    .as("polls while waiting for %d more revisions", revisions)
-                    .isLessThan(POLLS_MAX);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-        }
+        Conditions.await(revisions + " more revisions", () -> knownRevision.get() >= target);
     }
 
     /** Writes through each member, so that all proposals forwarded earlier are applied first. */
     private void writeThroughEachMember(String name) throws InterruptedException {
         for (int member = 0; member < channels.size(); member++) {
-            for (int i = 0; !tryWrite(member, name + "s" + member + "i" + i); i++) {
-                assertThat(i).as("attempts to write through member %d", member).isLessThan(POLLS_MAX);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-            }
+            int through = member;
+            AtomicInteger attempt = new AtomicInteger();
+            Conditions.retry(
+                    "a write through member " + member,
+                    () -> tryWrite(through, name + "s" + through + "i" + attempt.getAndIncrement()),
+                    written -> written);
         }
     }
 
@@ -232,15 +220,18 @@ class FaultIT {
 
     /** Retries the request, because a lagging member rejects a revision that it has not applied yet. */
     private static int hash(ManagedChannel channel, HashKVRequest request) throws InterruptedException {
-        for (int i = 0; ; i++) {
-            try {
-                return ((HashKVResponse) Rpc.call(channel, request)).getHash();
-            } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE || i == POLLS_MAX) {
-                    throw e;
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        return Conditions.retry("a hash", () -> tryHash(channel, request), OptionalInt::isPresent)
+                .orElseThrow();
+    }
+
+    private static OptionalInt tryHash(ManagedChannel channel, HashKVRequest request) {
+        try {
+            return OptionalInt.of(((HashKVResponse) Rpc.call(channel, request)).getHash());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                throw e;
             }
+            return OptionalInt.empty();
         }
     }
 }

@@ -3,19 +3,21 @@ package dev.quorate.dist.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +34,7 @@ class KillIT {
     private static final int SINGLE_CLIENT_REQUESTS = 15;
     private static final int LOAD_REVISIONS_MAX = 2000;
     /** Milliseconds after which the server is killed even if fewer revisions were written. */
-    private static final int LOAD_POLLS_MAX = 20_000;
+    private static final Duration LOAD_MAX = Duration.ofSeconds(20);
 
     private static final int START_MILLIS_MAX = 900;
 
@@ -66,11 +68,13 @@ class KillIT {
         try {
             for (; round <= rounds; round++) {
                 if (random.nextInt(6) == 0) {
-                    ServerProcess.killWhileStarting(
-                            TestPrograms.quorate(), work, flags, 1 + random.nextInt(START_MILLIS_MAX));
+                    ServerProcess starting =
+                            ServerCommand.quorate(work).flags(flags).spawn();
+                    Conditions.pause(Duration.ofMillis(1 + random.nextInt(START_MILLIS_MAX)));
+                    starting.kill();
                 }
                 ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags);
-                ManagedChannel channel = channel(server);
+                ManagedChannel channel = Rpc.channel(server.endpoint());
                 try {
                     checkedResponses += new RecoveryCheck(channel, history, leases, random).check(recorded, known);
                     requestsWithoutResponse +=
@@ -100,16 +104,9 @@ class KillIT {
                 history.compactRevision());
     }
 
-    private static ManagedChannel channel(ServerProcess server) {
-        return NettyChannelBuilder.forTarget(server.endpoint())
-                .usePlaintext()
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .build();
-    }
-
     /** Runs a single client before the concurrent ones start. */
     private Client runSingleClient(ServerProcess server, String name, Random random, AtomicLong knownRevision) {
-        ManagedChannel channel = channel(server);
+        ManagedChannel channel = Rpc.channel(server.endpoint());
         try {
             Random own = new Random(random.nextLong());
             ServerConnection connection = new ServerConnection(channel);
@@ -132,7 +129,7 @@ class KillIT {
         List<Thread> threads = new ArrayList<>();
         ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
         for (int i = 0; i < CLIENTS; i++) {
-            ManagedChannel channel = channel(server);
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             List<Long> ownLeases = List.copyOf(remainingLeases.subList(
                     i * remainingLeases.size() / CLIENTS, (i + 1) * remainingLeases.size() / CLIENTS));
             ServerConnection connection = new ServerConnection(channel);
@@ -158,9 +155,7 @@ class KillIT {
             threads.add(thread);
         }
         threads.forEach(Thread::start);
-        for (int i = 0; knownRevision.get() < killRevision && i < LOAD_POLLS_MAX; i++) {
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+        Conditions.holdsWithin(LOAD_MAX, Duration.ofMillis(1), () -> knownRevision.get() >= killRevision);
         server.kill();
         for (Thread thread : threads) {
             thread.join();

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.harness;
 
+import dev.quorate.api.waiting.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,8 +17,7 @@ import java.util.stream.Collectors;
  * members one by one, and inspect them with the real etcdctl. Closing the cluster kills all members. Not thread-safe.
  */
 public final class ClusterProcess implements AutoCloseable {
-    private static final int POLLS_MAX = 600;
-    private static final int POLL_MILLIS = 100;
+
     private static final Pattern MEMBER_ID = Pattern.compile("\"member_id\":([0-9]+)");
     private static final Pattern LEADER = Pattern.compile("\"leader\":([0-9]+)");
     private static final Pattern HASH = Pattern.compile("\"hash\":([0-9]+)");
@@ -114,7 +113,7 @@ public final class ClusterProcess implements AutoCloseable {
         Member member = createMember(name, program);
         List<String> add = new ArrayList<>(List.of("member", "add", name, "--peer-urls=" + member.peerUrl()));
         add.addAll(List.of(options));
-        retryUntilSuccess(() -> etcdctlAt(
+        retryUntilSuccess(() -> Program.etcdctl(
                 currentEndpoints,
                 add.toArray(String[]::new))); // rejected as unhealthy for a while after each membership change
         member.spawn(initialCluster(), "existing");
@@ -161,31 +160,13 @@ public final class ClusterProcess implements AutoCloseable {
 
     /** Runs etcdctl with the endpoints of all members. */
     public Program etcdctl(String... arguments) throws IOException, InterruptedException {
-        return etcdctlAt(endpoints(), arguments);
+        return Program.etcdctl(endpoints(), arguments);
     }
 
-    static Program etcdctlAt(String endpoints, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + endpoints));
-        command.addAll(List.of(arguments));
-        return Program.run(command);
-    }
-
-    /** Command that is retried until it succeeds. */
-    public interface Attempt {
-        Program run() throws IOException, InterruptedException;
-    }
-
-    public static String retryUntilSuccess(Attempt attempt) throws IOException, InterruptedException {
-        Program last = attempt.run();
-        for (int i = 0; i < POLLS_MAX && last.exitCode() != 0; i++) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-            last = attempt.run();
-        }
-        if (last.exitCode() != 0) {
-            throw new IOException("no success after " + POLLS_MAX + " retries: " + last);
-        }
-        return last.out();
+    /** Repeats a command until it succeeds, and returns its output. */
+    public static String retryUntilSuccess(Conditions.Attempt<Program> attempt) {
+        return Conditions.retry("the success of a command", attempt, result -> result.exitCode() == 0)
+                .out();
     }
 
     /** Returns the id of a member in hexadecimal, as etcdctl expects it. */
@@ -193,26 +174,22 @@ public final class ClusterProcess implements AutoCloseable {
         return Long.toHexString(number(MEMBER_ID, status(member)));
     }
 
-    /**
-     * Returns the current leader and waits for an election if there is none.
-     *
-     * @return the leader
-     * @throws IOException if no leader is elected within the time limit
-     * @throws InterruptedException if the caller is interrupted
-     */
+    /** Returns the current leader and waits for an election if there is none. */
     public Member leader() throws IOException, InterruptedException {
-        for (int i = 0; i < POLLS_MAX; i++) {
-            for (Member member : members) {
-                Program result = member.isRunning() ? member.etcdctl("endpoint", "status", "-w", "json") : null;
-                if (result != null
-                        && result.exitCode() == 0
-                        && number(MEMBER_ID, result.out()) == number(LEADER, result.out())) {
-                    return member;
-                }
+        return Conditions.retry("a leader", this::findLeader, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Optional<Member> findLeader() throws IOException, InterruptedException {
+        for (Member member : members) {
+            Program result = member.isRunning() ? member.etcdctl("endpoint", "status", "-w", "json") : null;
+            if (result != null
+                    && result.exitCode() == 0
+                    && number(MEMBER_ID, result.out()) == number(LEADER, result.out())) {
+                return Optional.of(member);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
-        throw new IOException("no leader was elected");
+        return Optional.empty();
     }
 
     /** Transfers leadership to a member, unless it leads already. */

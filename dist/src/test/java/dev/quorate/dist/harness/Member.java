@@ -2,9 +2,7 @@
 package dev.quorate.dist.harness;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +58,7 @@ public final class Member {
 
     /** Runs etcdctl with the endpoint of this member only. */
     public Program etcdctl(String... arguments) throws IOException, InterruptedException {
-        return ClusterProcess.etcdctlAt(endpoint(), arguments);
+        return Program.etcdctl(endpoint(), arguments);
     }
 
     /**
@@ -79,21 +77,14 @@ public final class Member {
         if (process != null && process.handle().isAlive()) {
             throw new IllegalStateException(name + " is running");
         }
-        Files.createDirectories(work);
-        List<String> command = new ArrayList<>(commandPrefix);
-        command.addAll(List.of(
-                program.toString(),
-                "--name",
-                name,
-                "--data-dir",
-                work.resolve("data").toString()));
-        command.addAll(List.of("--initial-advertise-peer-urls", peerUrl(), "--listen-peer-urls", peerUrl()));
-        command.addAll(List.of("--listen-client-urls", "http://" + endpoint()));
-        command.addAll(List.of("--advertise-client-urls", "http://" + endpoint()));
-        command.addAll(List.of("--initial-cluster-token", "etcd-cluster-1"));
-        command.addAll(clusterFlags);
-        command.addAll(extraFlags);
-        process = ServerProcess.spawn(new ProcessBuilder(command), work, CLIENT_PORT);
+        process = ServerCommand.of(program, work)
+                .member(name, peerUrl())
+                .clients("http://" + endpoint(), CLIENT_PORT)
+                .flags("--initial-cluster-token=etcd-cluster-1")
+                .flags(clusterFlags)
+                .flags(extraFlags)
+                .process(builder -> builder.command().addAll(0, commandPrefix))
+                .spawn();
     }
 
     /** Stops the member and starts another program with the same flags on its data directory. */

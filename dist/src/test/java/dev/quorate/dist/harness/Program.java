@@ -4,6 +4,7 @@ package dev.quorate.dist.harness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,14 @@ public record Program(int exitCode, String out, String err) {
         return run(command, Map.of());
     }
 
+    /** Runs real etcdctl. Skips the test without it. */
+    public static Program etcdctl(String endpoints, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + endpoints));
+        command.addAll(List.of(arguments));
+        return run(command);
+    }
+
     /** Runs a command with additional environment variables in a temporary working directory. */
     public static Program run(List<String> command, Map<String, String> variables)
             throws IOException, InterruptedException {
@@ -51,10 +60,13 @@ public record Program(int exitCode, String out, String err) {
                 .redirectError(err.toFile());
         builder.environment().putAll(variables);
         Process process = builder.start();
-        if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-            throw new IOException(command + " still runs after " + SECONDS_MAX + " s: " + Files.readString(out)
-                    + Files.readString(err));
+        try {
+            if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+                throw new IOException(command + " still runs after " + SECONDS_MAX + " s: " + Files.readString(out)
+                        + Files.readString(err));
+            }
+        } finally {
+            process.destroyForcibly().onExit().join();
         }
         return new Program(process.exitValue(), Files.readString(out), Files.readString(err));
     }

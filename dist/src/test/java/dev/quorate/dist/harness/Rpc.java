@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.harness;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.quorate.dist.durability.History;
 import dev.quorate.wire.etcdserverpb.CompactionRequest;
 import dev.quorate.wire.etcdserverpb.CompactionResponse;
 import dev.quorate.wire.etcdserverpb.DefragmentRequest;
@@ -30,6 +30,7 @@ import dev.quorate.wire.mvccpb.Event;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -40,10 +41,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Unary gRPC calls to etcd services. The type of the request selects the method. */
+/** gRPC channels, and calls to etcd services. The type of the request selects the method. */
 public final class Rpc {
     private record Method(String name, Message response) {}
 
+    private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[] {0});
     private static final Map<Class<?>, Method> METHODS = Map.ofEntries(
             method(PutRequest.class, "KV/Put", PutResponse.getDefaultInstance()),
             method(DeleteRangeRequest.class, "KV/DeleteRange", DeleteRangeResponse.getDefaultInstance()),
@@ -57,6 +59,16 @@ public final class Rpc {
             method(DefragmentRequest.class, "Maintenance/Defragment", DefragmentResponse.getDefaultInstance()));
 
     private Rpc() {}
+
+    /** Opens a channel without TLS that accepts responses of any size. The caller shuts it down. */
+    public static ManagedChannel channel(String endpoint) {
+        return channelBuilder(endpoint).build();
+    }
+
+    /** Returns the builder of {@link #channel}, for further options. */
+    public static NettyChannelBuilder channelBuilder(String endpoint) {
+        return NettyChannelBuilder.forTarget(endpoint).usePlaintext().maxInboundMessageSize(Integer.MAX_VALUE);
+    }
 
     private static Map.Entry<Class<?>, Method> method(Class<?> request, String name, Message response) {
         return Map.entry(request, new Method("etcdserverpb." + name, response));
@@ -99,8 +111,8 @@ public final class Rpc {
         CompletableFuture<Void> done = new CompletableFuture<>();
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(History.ALL_KEYS)
-                        .setRangeEnd(History.ALL_KEYS)
+                        .setKey(ALL_KEYS)
+                        .setRangeEnd(ALL_KEYS)
                         .setStartRevision(from))
                 .build();
         StreamObserver<Message> requests = ClientCalls.asyncBidiStreamingCall(

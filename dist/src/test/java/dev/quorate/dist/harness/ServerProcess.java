@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.harness;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.api.waiting.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Server process, real etcd or Quorate, that listens on a free loopback port and has its own data directory. */
+/** Process of a server or a proxy, real etcd or Quorate. {@link ServerCommand} starts it. */
 public final class ServerProcess implements AutoCloseable {
-    private static final int START_POLLS_MAX = 9000;
-    private static final int START_POLL_MILLIS = 20;
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(20);
 
     private final Process process;
     private final int port;
@@ -24,56 +24,14 @@ public final class ServerProcess implements AutoCloseable {
         this.log = log;
     }
 
-    /**
-     * Starts a server and waits until it is ready.
-     *
-     * @param program the program
-     * @param work folder of the data directory and the log; an existing data directory is reused
-     * @param flags additional flags
-     * @return the running server
-     * @throws IOException if the process exits or is not ready within three minutes
-     * @throws InterruptedException if the caller is interrupted
-     */
+    /** Starts a server with the default {@link ServerCommand} and further flags, and waits until it is ready. */
     public static ServerProcess start(Path program, Path work, List<String> flags)
             throws IOException, InterruptedException {
-        int client = FreePort.next();
-        return launch(command(program, work, flags, client), work, client);
-    }
-
-    private static ProcessBuilder command(Path program, Path work, List<String> flags, int client) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + client,
-                "--advertise-client-urls=http://127.0.0.1:" + client,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()));
-        command.addAll(flags);
-        return new ProcessBuilder(command);
+        return ServerCommand.of(program, work).flags(flags).start();
     }
 
     /**
-     * Starts a server and kills it with SIGKILL after a delay, whether it is ready or not.
-     *
-     * @param program the program
-     * @param work folder of the data directory and the log; an existing data directory is reused
-     * @param flags additional flags
-     * @param millis delay before the kill, in milliseconds
-     * @throws IOException if the process cannot be started
-     * @throws InterruptedException if the caller is interrupted
-     */
-    public static void killWhileStarting(Path program, Path work, List<String> flags, int millis)
-            throws IOException, InterruptedException {
-        Process process = command(program, work, flags, FreePort.next())
-                .redirectErrorStream(true)
-                .redirectOutput(work.resolve("log").toFile())
-                .start();
-        process.waitFor(millis, TimeUnit.MILLISECONDS);
-        process.destroyForcibly();
-        process.onExit().join();
-    }
-
-    /**
-     * Starts a server with the given command and waits until it is ready.
+     * Starts a server and waits until it is ready. For tests of the command itself, such as of a configuration file.
      *
      * @param command the command, its environment and working directory
      * @param work folder of the log
@@ -90,7 +48,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a server with the given command without waiting. A cluster member is ready only once a quorum runs.
+     * Starts any command without waiting, for example that of a proxy.
      *
      * @param command the command, its environment and working directory
      * @param work folder of the log
@@ -123,15 +81,21 @@ public final class ServerProcess implements AutoCloseable {
      * @throws InterruptedException if the caller is interrupted
      */
     public void awaitLine(String text) throws IOException, InterruptedException {
-        for (int i = 0; i < START_POLLS_MAX; i++) {
-            if (Files.readString(log).contains(text)) {
-                return;
-            }
-            if (process.waitFor(START_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                break;
+        boolean written = false;
+        try {
+            Conditions.holdsWithin(
+                    LIMIT,
+                    POLL,
+                    () -> !process.isAlive() || Files.readString(log).contains(text));
+            written = Files.readString(log).contains(text);
+        } finally {
+            if (!written) {
+                process.destroyForcibly();
             }
         }
-        process.destroyForcibly();
+        if (written) {
+            return;
+        }
         List<String> lines = Files.readAllLines(log);
         String last = lines.isEmpty() ? "(none)" : lines.get(lines.size() - 1);
         throw new IOException(
@@ -145,6 +109,11 @@ public final class ServerProcess implements AutoCloseable {
      */
     public String endpoint() {
         return "127.0.0.1:" + port;
+    }
+
+    /** Runs real etcdctl against this server. */
+    public Program etcdctl(String... arguments) throws IOException, InterruptedException {
+        return Program.etcdctl(endpoint(), arguments);
     }
 
     /**
@@ -182,7 +151,8 @@ public final class ServerProcess implements AutoCloseable {
      */
     public int stop() {
         process.destroy();
-        return process.onExit().join().exitValue();
+        Conditions.await("the end of the server after SIGTERM", () -> !process.isAlive());
+        return process.exitValue();
     }
 
     /**
@@ -193,7 +163,7 @@ public final class ServerProcess implements AutoCloseable {
      * @throws IOException if it still runs after three minutes
      */
     public int awaitEnd() throws IOException, InterruptedException {
-        if (!process.waitFor(3, TimeUnit.MINUTES)) {
+        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IOException("the server still runs after three minutes");
         }
         return process.exitValue();

@@ -3,7 +3,7 @@ package dev.quorate.dist.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Program;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;

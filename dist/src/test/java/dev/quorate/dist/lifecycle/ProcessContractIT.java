@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -14,7 +16,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -79,25 +80,15 @@ class ProcessContractIT {
     }
 
     private static String etcdctl(ServerProcess server, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + server.endpoint()));
-        command.addAll(List.of(words));
-        Program program = Program.run(command);
+        Program program = server.etcdctl(words);
         return program.exitCode() == 0 ? program.out() : program.err();
     }
 
     @Test
     void launcherIsReplacedByJvmAndNeedsOnlyPath() throws IOException, InterruptedException {
-        int port = FreePort.next();
-        ProcessBuilder command = new ProcessBuilder(
-                OURS,
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port);
-        String path = System.getenv("PATH");
-        command.environment().clear();
-        command.environment().put("PATH", path);
-        try (ServerProcess server = ServerProcess.launch(command, work, port)) {
+        ServerCommand command = ServerCommand.quorate(work)
+                .process(builder -> builder.environment().keySet().retainAll(List.of("PATH")));
+        try (ServerProcess server = command.start()) {
             assertThat(server.handle().info().command().orElseThrow()).endsWith("/java");
             assertThat(server.handle().descendants()).isEmpty();
             assertThat(server.stop()).isEqualTo(TERMINATED);
@@ -143,9 +134,7 @@ class ProcessContractIT {
             HttpResponse<String> response =
                     http.send(HttpRequest.newBuilder(health).build(), HttpResponse.BodyHandlers.ofString());
             assertThat(response.body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-            ManagedChannel channel = NettyChannelBuilder.forTarget(server.endpoint())
-                    .usePlaintext()
-                    .build();
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             try {
                 assertThat(HealthGrpc.newBlockingStub(channel)
                                 .check(HealthCheckRequest.getDefaultInstance())
@@ -209,13 +198,10 @@ class ProcessContractIT {
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
             assertThat(etcdctl(server, "member", "list")).contains(", started, sample, http://localhost:2380, " + url);
         }
-        ProcessBuilder withVariable = new ProcessBuilder(
-                OURS,
-                "--data-dir=" + work.resolve("other"),
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url);
-        withVariable.environment().put("ETCD_NO_SUCH_THING", "secret");
-        try (ServerProcess server = ServerProcess.launch(withVariable, work, port)) {
+        ServerCommand withVariable = ServerCommand.quorate(work)
+                .dataDir(work.resolve("other"))
+                .process(builder -> builder.environment().put("ETCD_NO_SUCH_THING", "secret"));
+        try (ServerProcess server = withVariable.start()) {
             assertThat(linesWith(server, "unrecognized environment variable"))
                     .singleElement()
                     .asString()
@@ -382,19 +368,12 @@ class ProcessContractIT {
 
     @Test
     void doesNotLogThatItHasJoinedIfItIsStoppedWithoutAQuorum() throws IOException, InterruptedException {
-        int client = FreePort.next();
-        String peer = "http://127.0.0.1:" + FreePort.next();
-        ProcessBuilder command = new ProcessBuilder(
-                TestPrograms.quorate().toString(),
-                "--name=a",
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + client,
-                "--advertise-client-urls=http://127.0.0.1:" + client,
-                "--listen-metrics-urls=http://127.0.0.1:" + FreePort.next(),
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=a=" + peer + ",b=http://127.0.0.1:" + FreePort.next());
-        try (ServerProcess server = ServerProcess.spawn(command, work, client)) {
+        String peer = ServerCommand.url(FreePort.next());
+        ServerCommand command = ServerCommand.quorate(work)
+                .member("a", peer)
+                .cluster("a=" + peer + ",b=" + ServerCommand.url(FreePort.next()))
+                .flags("--listen-metrics-urls=" + ServerCommand.url(FreePort.next()));
+        try (ServerProcess server = command.spawn()) {
             server.awaitLine("serving metrics"); // the last step before it publishes itself
             server.stop();
             assertThat(server.log()).noneMatch(line -> line.contains("published local member"));
@@ -468,14 +447,9 @@ class ProcessContractIT {
                     .bind(new DomainSocketAddress(socket.toString()))
                     .sync()
                     .channel();
-            int port = FreePort.next();
-            ProcessBuilder command = new ProcessBuilder(
-                    OURS,
-                    "--data-dir=" + work.resolve("data"),
-                    "--listen-client-urls=http://127.0.0.1:" + port,
-                    "--advertise-client-urls=http://127.0.0.1:" + port);
-            command.environment().put("NOTIFY_SOCKET", socket.toString());
-            try (ServerProcess server = ServerProcess.launch(command, work, port)) {
+            ServerCommand command = ServerCommand.quorate(work)
+                    .process(builder -> builder.environment().put("NOTIFY_SOCKET", socket.toString()));
+            try (ServerProcess server = command.start()) {
                 assertThat(notice.get(30, TimeUnit.SECONDS)).isEqualTo("READY=1");
                 assertThat(server.handle().isAlive()).isTrue();
             }

@@ -13,7 +13,6 @@ import dev.quorate.wire.etcdserverpb.RangeRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -42,9 +41,7 @@ class ShutdownTest {
         member.ready().join();
         other.ready().join();
         URI url = URI.create(member.clientUrls().get(0));
-        ManagedChannel channel = NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
-                .usePlaintext()
-                .build();
+        ManagedChannel channel = Rpc.channel(url.getAuthority());
         try {
             other.close(); // without a quorum, no further request can complete
             Message request = reading

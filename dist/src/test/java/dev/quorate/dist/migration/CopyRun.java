@@ -3,13 +3,13 @@ package dev.quorate.dist.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.ctl.Programs;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
 import dev.quorate.ctl.io.Timer;
-import dev.quorate.dist.harness.Conditions;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.dist.datadir.Members;
 import dev.quorate.dist.harness.CommandLines;
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.dist.migration.V2History.Kind;
@@ -18,7 +19,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -72,13 +72,12 @@ class EtcdMigrationIT {
 
     /** Starts a server on {@code default.etcd} in the working directory. */
     private ServerProcess spawn(Path program, int port, String... flags) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()));
-        command.addAll(List.of(flags));
-        return ServerProcess.spawn(new ProcessBuilder(command).directory(work.toFile()), work, port);
+        return ServerCommand.of(program, work)
+                .without("data-dir")
+                .port(port)
+                .flags(flags)
+                .process(builder -> builder.directory(work.toFile()))
+                .spawn();
     }
 
     /** Runs a shell line in the working directory, with our programs first on the path. */
@@ -142,21 +141,13 @@ class EtcdMigrationIT {
         List<ServerProcess> servers = new ArrayList<>();
         try {
             for (int member = 0; member < MigratedCluster.SIZE; member++) {
-                int port = FreePort.next();
-                ProcessBuilder command = new ProcessBuilder(
-                        etcd.toString(),
-                        "--name=m" + member,
-                        "--data-dir=" + cluster.data(member),
-                        "--initial-cluster=" + cluster.initialCluster(),
-                        "--initial-advertise-peer-urls=" + cluster.peerUrls().get(member),
-                        "--listen-peer-urls=" + cluster.peerUrls().get(member),
-                        "--listen-client-urls=http://127.0.0.1:" + port,
-                        "--advertise-client-urls=http://127.0.0.1:" + port,
-                        "--enable-v2",
-                        "--bcrypt-cost=4",
-                        "--snapshot-count=" + (20 + 30 * member),
-                        "--backend-batch-interval=1m");
-                servers.add(ServerProcess.spawn(command, Files.createDirectory(work.resolve("log" + member)), port));
+                servers.add(ServerCommand.of(etcd, work.resolve("log" + member))
+                        .dataDir(cluster.data(member))
+                        .member("m" + member, cluster.peerUrls().get(member))
+                        .cluster(cluster.initialCluster())
+                        .flags("--enable-v2", "--bcrypt-cost=4", "--backend-batch-interval=1m")
+                        .flags("--snapshot-count=" + (20 + 30 * member))
+                        .spawn());
             }
             for (ServerProcess server : servers) {
                 server.awaitLine("serving");

@@ -9,7 +9,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.migration.V2Tree.Change;
 import java.io.IOException;
 import java.nio.file.Files;

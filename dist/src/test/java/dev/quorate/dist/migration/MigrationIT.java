@@ -3,6 +3,7 @@ package dev.quorate.dist.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
 import dev.quorate.dist.harness.LoopbackNetwork;
 import dev.quorate.dist.harness.Member;
@@ -17,13 +18,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -229,7 +230,7 @@ class MigrationIT {
                     i++;
                 }
                 count++;
-                LockSupport.parkNanos(start + (i + 1) * SECOND_NANOS / 200 - System.nanoTime());
+                Conditions.pause(Duration.ofNanos(start + (i + 1) * SECOND_NANOS / 200 - System.nanoTime()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,7 +4,7 @@ package dev.quorate.dist.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.migration.V2Tree.Change;
 import java.util.ArrayList;
 import java.util.HashMap;

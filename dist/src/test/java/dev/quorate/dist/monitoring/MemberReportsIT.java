@@ -3,8 +3,8 @@ package dev.quorate.dist.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
-import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,17 +38,12 @@ class MemberReportsIT {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         String urls = "https://127.0.0.1:" + TLS_PORT + ",http://127.0.0.1:" + PLAIN_PORT;
-        ProcessBuilder command = new ProcessBuilder(
-                TestPrograms.quorate().toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=" + urls,
-                "--advertise-client-urls=" + urls,
-                "--listen-peer-urls=https://127.0.0.1:" + PEER_PORT,
-                "--listen-metrics-urls=https://127.0.0.1:" + METRICS_PORT,
-                "--auto-tls",
-                "--peer-auto-tls",
-                "--enable-v2");
-        server = ServerProcess.launch(command, work, PLAIN_PORT);
+        server = ServerCommand.quorate(work)
+                .clients(urls, PLAIN_PORT)
+                .listenToPeers("https://127.0.0.1:" + PEER_PORT)
+                .flags("--listen-metrics-urls=https://127.0.0.1:" + METRICS_PORT)
+                .flags("--auto-tls", "--peer-auto-tls", "--enable-v2")
+                .start();
     }
 
     @AfterAll

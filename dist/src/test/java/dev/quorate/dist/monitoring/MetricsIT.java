@@ -3,8 +3,8 @@ package dev.quorate.dist.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.ClusterProcess;
-import dev.quorate.dist.harness.Conditions;
 import dev.quorate.dist.harness.Member;
 import dev.quorate.dist.harness.TestPrograms;
 import java.io.IOException;

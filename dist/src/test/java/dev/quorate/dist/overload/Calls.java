@@ -2,6 +2,7 @@
 package dev.quorate.dist.overload;
 
 import com.google.protobuf.Message;
+import dev.quorate.dist.harness.Rpc;
 import dev.quorate.wire.etcdserverpb.PutRequest;
 import dev.quorate.wire.etcdserverpb.PutResponse;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
@@ -9,7 +10,6 @@ import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -28,8 +28,7 @@ final class Calls implements AutoCloseable {
     private final ManagedChannel channel;
 
     Calls(int port) {
-        channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                .usePlaintext()
+        channel = Rpc.channelBuilder("127.0.0.1:" + port)
                 .directExecutor()
                 .disableRetry()
                 .build();

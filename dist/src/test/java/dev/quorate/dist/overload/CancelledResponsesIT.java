@@ -13,7 +13,6 @@ import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -69,10 +68,7 @@ class CancelledResponsesIT {
                 TestPrograms.quorate(),
                 work,
                 List.of("--warning-apply-duration=1h", "--warning-unary-request-duration=1h"))) {
-            ManagedChannel channel = ManagedChannelBuilder.forTarget(server.endpoint())
-                    .usePlaintext()
-                    .maxInboundMessageSize(Integer.MAX_VALUE)
-                    .build();
+            ManagedChannel channel = Rpc.channel(server.endpoint());
             try {
                 Rpc.call(
                         channel,

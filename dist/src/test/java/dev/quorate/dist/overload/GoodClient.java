@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.wire.etcdserverpb.LeaseGrantRequest;
 import dev.quorate.wire.etcdserverpb.LeaseGrantResponse;
 import dev.quorate.wire.etcdserverpb.LeaseKeepAliveRequest;

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -22,7 +24,6 @@ import dev.quorate.wire.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -71,16 +72,10 @@ class LargeResponsesIT {
 
     @BeforeAll
     static void fill() throws Exception {
-        int port = FreePort.next();
-        member = spawn(
-                "member",
-                port,
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
-        member.awaitReady();
-        channel = connect(member);
+        member = ServerCommand.quorate(work.resolve("member"))
+                .javaOptions("-Xmx" + HEAP_MIB + "m")
+                .start();
+        channel = Rpc.channel(member.endpoint());
         for (int i = 0; i < KEYS; i++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(i)).setValue(value(i)).build();
@@ -99,13 +94,6 @@ class LargeResponsesIT {
         command.command().addAll(List.of(arguments));
         command.environment().merge("QUORATE_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m", (old, heap) -> old + " " + heap);
         return ServerProcess.spawn(command, Files.createDirectories(work.resolve(name)), port);
-    }
-
-    private static ManagedChannel connect(ServerProcess server) {
-        return ManagedChannelBuilder.forTarget(server.endpoint())
-                .usePlaintext()
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .build();
     }
 
     private static ByteString text(String text) {
@@ -181,7 +169,7 @@ class LargeResponsesIT {
 
     @Test
     void rangeIsCompleteWhileOtherClientsDoNotRead() throws Exception {
-        ManagedChannel idle = connect(member);
+        ManagedChannel idle = Rpc.channel(member.endpoint());
         CompletableFuture<Status> firstFailure = new CompletableFuture<>();
         List<ClientCall<?, ?>> unreadCalls = new ArrayList<>();
         try {
@@ -291,7 +279,7 @@ class LargeResponsesIT {
                 "--listen-addr=127.0.0.1:" + port,
                 "--advertise-client-url=127.0.0.1:" + port)) {
             proxy.awaitLine("started gRPC proxy");
-            ManagedChannel proxied = connect(proxy);
+            ManagedChannel proxied = Rpc.channel(proxy.endpoint());
             try {
                 assertThatThrownBy(() -> range(proxied, ALL)).hasMessageContaining("etcdserver: too many requests");
                 assertThat(range(proxied, ALL.toBuilder().setLimit(2).build()).getKvsCount())

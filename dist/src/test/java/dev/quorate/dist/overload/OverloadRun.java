@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.overload;
 
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** One server under a series of loads. Prints the figures and collects the broken promises. */
@@ -74,7 +75,7 @@ final class OverloadRun {
                             .run(List.of(step), seconds * 1000L / steps.size())
                             .forEach(fault -> System.out.println("observed: " + fault));
                 } catch (IOException | RuntimeException e) {
-                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // a killed process closes its sockets first
+                    Conditions.pause(Duration.ofSeconds(1)); // a killed process closes its sockets first
                     System.out.printf(
                             "observed: %s: before the load, %s%n",
                             step.name(), server.poll() ? e : "the server has ended: " + server.end());
@@ -225,13 +226,11 @@ final class OverloadRun {
 
     /** Waits for a condition while the server runs, and returns whether it holds. */
     private boolean await(long millis, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (!server.poll() || System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(millis)) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
-        return true;
+        AtomicBoolean holds = new AtomicBoolean();
+        Conditions.holdsWithin(Duration.ofMillis(millis), Duration.ofMillis(50), () -> {
+            holds.set(condition.getAsBoolean());
+            return holds.get() || !server.poll();
+        });
+        return holds.get();
     }
 }

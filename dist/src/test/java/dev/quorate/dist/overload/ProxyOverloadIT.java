@@ -4,7 +4,7 @@ package dev.quorate.dist.overload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.overload.Group.Proof;
 import dev.quorate.dist.overload.Group.Reading;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
@@ -15,13 +15,13 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,7 +108,7 @@ class ProxyOverloadIT {
                     .isEqualTo("revision " + revision);
         }
         long nanos = System.nanoTime() - startNanos;
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+        Conditions.pause(Duration.ofMillis(PAUSE_MILLIS));
         return nanos;
     }
 

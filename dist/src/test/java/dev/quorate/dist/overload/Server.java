@@ -2,6 +2,7 @@
 package dev.quorate.dist.overload;
 
 import dev.quorate.dist.harness.ControlGroup;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,14 +55,11 @@ final class Server implements AutoCloseable {
     }
 
     void startQuorate(String storage) throws IOException, InterruptedException {
-        List<String> command = command(TestPrograms.quorate(), !storage.equals("memory"));
-        command.addAll(List.of("--storage=" + storage, "--enable-v2"));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        stall = Stall.attach(option -> {
-            String options = "-Xmx256m -XX:NativeMemoryTracking=summary " + option;
-            builder.environment().merge("QUORATE_JAVA_OPTS", options, (given, own) -> given + " " + own);
-            process = ServerProcess.spawn(builder, work, port);
-        });
+        ServerCommand command =
+                command(TestPrograms.quorate(), !storage.equals("memory")).flags("--storage=" + storage, "--enable-v2");
+        stall = Stall.attach(
+                option -> process = command.javaOptions("-Xmx256m -XX:NativeMemoryTracking=summary " + option)
+                        .spawn());
         process().awaitReady();
     }
 
@@ -83,32 +80,25 @@ final class Server implements AutoCloseable {
 
     /** Starts etcd, and returns a description of how its memory is limited. */
     String startEtcd(long limitBytes) throws IOException, InterruptedException {
-        List<String> command = command(TestPrograms.etcdProgramOrSkip("etcd"), true);
+        ServerCommand command = command(TestPrograms.etcdProgramOrSkip("etcd"), true);
         String limit = "in a control group";
         try {
-            group = new ControlGroup(limitBytes);
-            command = group.run(command);
+            ControlGroup limited = new ControlGroup(limitBytes);
+            group = limited;
+            command.process(builder -> builder.command(limited.run(builder.command())));
         } catch (IOException e) {
             residentBytesLimit = limitBytes;
             limit = "without a control group (" + e + "): the test ends etcd when its RSS is above the limit";
         }
-        process = ServerProcess.spawn(new ProcessBuilder(command), work, port);
-        process.awaitReady();
+        process = command.start();
         return limit;
     }
 
-    private List<String> command(Path program, boolean onDisk) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-metrics-urls=http://127.0.0.1:" + metricsPort,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()));
-        if (onDisk) {
-            command.add("--quota-backend-bytes=" + DISK_QUOTA_BYTES);
-        }
-        return command;
+    private ServerCommand command(Path program, boolean onDisk) {
+        ServerCommand command = ServerCommand.of(program, work)
+                .port(port)
+                .flags("--listen-metrics-urls=" + ServerCommand.url(metricsPort));
+        return onDisk ? command.flags("--quota-backend-bytes=" + DISK_QUOTA_BYTES) : command;
     }
 
     private ServerProcess process() {

@@ -4,9 +4,8 @@ package dev.quorate.dist.overload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.ControlGroup;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
-import dev.quorate.dist.harness.TestPrograms;
-import dev.quorate.raft.spi.contract.FreePort;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -53,18 +52,13 @@ class SmallMemoryIT {
 
     @Test
     void survivesManyWritesInSmallMemory() throws Exception {
-        int port = FreePort.next();
-        String url = "http://127.0.0.1:" + port;
-        ProcessBuilder command = new ProcessBuilder(Objects.requireNonNull(group)
-                .run(List.of(
-                        TestPrograms.quorate().toString(),
-                        "--data-dir=" + work.resolve("data"),
-                        "--listen-client-urls=" + url,
-                        "--advertise-client-urls=" + url,
-                        "--listen-peer-urls=http://127.0.0.1:" + FreePort.next())));
-        command.environment().remove("QUORATE_JAVA_OPTS"); // the memory of the optimizing compiler counts, too
-        try (ServerProcess server = ServerProcess.launch(command, work, port)) {
-            try (Client client = Client.builder().endpoints(url).build()) {
+        ServerCommand command = ServerCommand.quorate(work).process(builder -> {
+            builder.command(Objects.requireNonNull(group).run(builder.command()));
+            builder.environment().remove("QUORATE_JAVA_OPTS"); // the memory of the optimizing compiler counts, too
+        });
+        try (ServerProcess server = command.start()) {
+            try (Client client =
+                    Client.builder().endpoints(ServerCommand.url(server.port())).build()) {
                 put(client.getKVClient());
             }
             assertThat(server.handle().isAlive()).isTrue();

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerCallException;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -92,18 +92,13 @@ class PeerProtocolIT {
 
     private void startReal() throws IOException {
         Path program = TestPrograms.etcdProgramOrSkip("etcd");
-        real = new ProcessBuilder(
-                        program.toString(),
-                        "--name=real",
-                        "--data-dir=" + work.resolve("real"),
-                        "--initial-cluster=real=" + realUrl + ",ours=" + ourUrl,
-                        "--initial-cluster-token=" + TOKEN,
-                        "--initial-advertise-peer-urls=" + realUrl,
-                        "--listen-peer-urls=" + realUrl,
-                        "--listen-client-urls=" + realClientUrl,
-                        "--advertise-client-urls=" + realClientUrl,
-                        "--snapshot-count=10",
-                        "--snapshot-catchup-entries=5")
+        ServerCommand command = ServerCommand.of(program, work)
+                .dataDir(work.resolve("real"))
+                .member("real", realUrl)
+                .cluster("real=" + realUrl + ",ours=" + ourUrl)
+                .clients(realClientUrl, URI.create(realClientUrl).getPort())
+                .flags("--initial-cluster-token=" + TOKEN, "--snapshot-count=10", "--snapshot-catchup-entries=5");
+        real = new ProcessBuilder(command.words()) // the log of all starts is kept
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         work.resolve("real.log").toFile()))
@@ -261,7 +256,7 @@ class PeerProtocolIT {
     }
 
     /** Like {@link Conditions#await}, but adds the log of real etcd to the failure. */
-    private void await(String description, BooleanSupplier condition) throws IOException {
+    private void await(String description, Conditions.Condition condition) throws IOException {
         try {
             Conditions.await(description, condition);
         } catch (AssertionError e) {

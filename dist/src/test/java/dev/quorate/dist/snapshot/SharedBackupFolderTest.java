@@ -7,7 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;

@@ -4,6 +4,7 @@ package dev.quorate.dist.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -53,28 +54,20 @@ class MutualTlsClusterIT {
         Path home = Files.createDirectories(work.resolve("m" + member));
         CertificateSpec spec = CertificateSpec.named("member").addresses("127.0.0.1");
         TestCertificate certificate = authority.issue("m" + member + "/tls", spec);
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--name=m" + member,
-                "--data-dir=" + home.resolve("data"),
-                "--listen-client-urls=" + url(clientPorts.get(member)),
-                "--advertise-client-urls=" + url(clientPorts.get(member)),
-                "--listen-peer-urls=" + url(peerPorts.get(member)),
-                "--initial-advertise-peer-urls=" + url(peerPorts.get(member)),
-                "--initial-cluster="
-                        + IntStream.range(0, SIZE)
-                                .mapToObj(each -> "m" + each + "=" + url(peerPorts.get(each)))
-                                .collect(Collectors.joining(",")),
-                "--client-cert-auth",
-                "--peer-client-cert-auth",
-                "--peer-cert-allowed-cn=member"));
+        String cluster = IntStream.range(0, SIZE)
+                .mapToObj(each -> "m" + each + "=" + url(peerPorts.get(each)))
+                .collect(Collectors.joining(","));
+        ServerCommand command = ServerCommand.of(program, home)
+                .member("m" + member, url(peerPorts.get(member)))
+                .cluster(cluster)
+                .clients(url(clientPorts.get(member)), clientPorts.get(member))
+                .flags("--client-cert-auth", "--peer-client-cert-auth", "--peer-cert-allowed-cn=member");
         for (String side : List.of("--", "--peer-")) {
-            command.add(side + "cert-file=" + certificate.cert());
-            command.add(side + "key-file=" + certificate.key());
-            command.add(side + "trusted-ca-file=" + authorityFile);
+            command.flags(side + "cert-file=" + certificate.cert());
+            command.flags(side + "key-file=" + certificate.key());
+            command.flags(side + "trusted-ca-file=" + authorityFile);
         }
-        command.addAll(List.of(more));
-        return ServerProcess.spawn(new ProcessBuilder(command), home, clientPorts.get(member));
+        return command.flags(more).spawn();
     }
 
     private Program etcdctl(int member, TestCertificate certificate, String... words)

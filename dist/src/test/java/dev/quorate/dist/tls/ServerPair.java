@@ -3,13 +3,12 @@ package dev.quorate.dist.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,19 +67,14 @@ final class ServerPair implements AutoCloseable {
     }
 
     private static Member spawn(Path program, Path work, String scheme, List<String> flags) throws IOException {
-        Files.createDirectories(work);
         int client = FreePort.next();
         int peer = FreePort.next();
-        List<String> command = new ArrayList<>(List.of(
-                program.toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=" + scheme + "://127.0.0.1:" + client,
-                "--advertise-client-urls=" + scheme + "://127.0.0.1:" + client,
-                "--listen-peer-urls=" + scheme + "://127.0.0.1:" + peer,
-                "--initial-advertise-peer-urls=" + scheme + "://127.0.0.1:" + peer,
-                "--initial-cluster=default=" + scheme + "://127.0.0.1:" + peer));
-        command.addAll(flags);
-        return new Member(ServerProcess.spawn(new ProcessBuilder(command), work, client), peer);
+        String host = scheme + "://127.0.0.1:";
+        ServerCommand command = ServerCommand.of(program, work)
+                .clients(host + client, client)
+                .member("default", host + peer)
+                .cluster("default=" + host + peer);
+        return new Member(command.flags(flags).spawn(), peer);
     }
 
     /** Runs all cases against all ports, and compares the results of both servers with the expected ones. */

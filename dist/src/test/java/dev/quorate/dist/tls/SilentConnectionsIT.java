@@ -3,8 +3,8 @@ package dev.quorate.dist.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
-import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
@@ -33,16 +33,11 @@ class SilentConnectionsIT {
         TestCertificate certificate = TestAuthority.create(work, "authority")
                 .issue("server", CertificateSpec.named("server").addresses("127.0.0.1"));
         int port = FreePort.next();
-        List<String> command = List.of(
-                TestPrograms.quorate().toString(),
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=https://127.0.0.1:" + port,
-                "--advertise-client-urls=https://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next(),
-                "--cert-file=" + certificate.cert(),
-                "--key-file=" + certificate.key());
+        ServerCommand command = ServerCommand.quorate(work)
+                .clients("https://127.0.0.1:" + port, port)
+                .flags("--cert-file=" + certificate.cert(), "--key-file=" + certificate.key());
         List<Socket> silent = new ArrayList<>();
-        try (ServerProcess server = ServerProcess.launch(new ProcessBuilder(command), work, port)) {
+        try (ServerProcess server = command.start()) {
             for (int i = 0; i < CONNECTIONS; i++) {
                 silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }

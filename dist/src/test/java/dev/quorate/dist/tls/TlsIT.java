@@ -4,6 +4,7 @@ package dev.quorate.dist.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -34,15 +35,10 @@ class TlsIT {
     }
 
     private ServerProcess start(String name, String urls, String... flags) throws IOException, InterruptedException {
-        Path folder = Files.createDirectories(work.resolve(name));
-        List<String> command = new ArrayList<>(List.of(
-                TestPrograms.quorate().toString(),
-                "--data-dir=" + folder.resolve("data"),
-                "--listen-client-urls=" + urls,
-                "--advertise-client-urls=" + urls,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next()));
-        command.addAll(List.of(flags));
-        return ServerProcess.launch(new ProcessBuilder(command), folder, port);
+        return ServerCommand.quorate(work.resolve(name))
+                .clients(urls, port)
+                .flags(flags)
+                .start();
     }
 
     private Program etcdctl(String scheme, String... words) throws IOException, InterruptedException {

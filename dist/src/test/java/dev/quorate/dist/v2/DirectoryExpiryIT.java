@@ -4,8 +4,9 @@ package dev.quorate.dist.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.dist.harness.Conditions;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Rpc;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -13,7 +14,6 @@ import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -33,17 +33,9 @@ class DirectoryExpiryIT {
                     .isEqualTo(201);
         }
         int port = FreePort.next();
-        ProcessBuilder command = new ProcessBuilder(
-                TestPrograms.quorate().toString(),
-                "--enable-v2",
-                "--name=m1",
-                "--data-dir=" + work.resolve("data"),
-                "--listen-client-urls=http://127.0.0.1:" + port,
-                "--advertise-client-urls=http://127.0.0.1:" + port,
-                "--listen-peer-urls=http://127.0.0.1:0");
-        ManagedChannel channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-        try (ServerProcess server = ServerProcess.spawn(command, work, port)) {
+        ServerCommand command = ServerCommand.quorate(work).port(port).flags("--enable-v2", "--name=m1");
+        ManagedChannel channel = Rpc.channel("127.0.0.1:" + port);
+        try (ServerProcess server = command.spawn()) {
             server.awaitLine("serving client traffic");
             assertThat(read(channel, "/d/file").getCount()).isEqualTo(1);
             long lease = read(channel, "_v2/d/").getKvs(0).getLease();

@@ -4,6 +4,7 @@ package dev.quorate.dist.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -12,7 +13,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,19 +52,13 @@ class DiscoveryIT {
 
         ServerProcess spawn(Path program, Path folder, List<String> flags, Map<String, String> variables)
                 throws IOException {
-            Files.createDirectories(folder);
-            List<String> command = new ArrayList<>(List.of(
-                    program.toString(),
-                    "--name=" + name,
-                    "--data-dir=" + folder.resolve("data"),
-                    "--listen-client-urls=http://127.0.0.1:" + client,
-                    "--advertise-client-urls=http://127.0.0.1:" + client,
-                    "--listen-peer-urls=http://127.0.0.1:" + peer,
-                    "--initial-advertise-peer-urls=http://localhost:" + peer));
-            command.addAll(flags);
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().putAll(variables);
-            return ServerProcess.spawn(builder, folder, client);
+            return ServerCommand.of(program, folder)
+                    .port(client)
+                    .member(name, "http://localhost:" + peer)
+                    .listenToPeers(ServerCommand.url(peer))
+                    .flags(flags)
+                    .process(builder -> builder.environment().putAll(variables))
+                    .spawn();
         }
     }
 

@@ -4,6 +4,7 @@ package dev.quorate.dist.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
@@ -37,10 +38,10 @@ class V2SourceTlsIT {
         int plain = FreePort.next();
         int secure = FreePort.next();
         String urls = "http://127.0.0.1:" + plain + ",https://127.0.0.1:" + secure;
-        Path first = Files.createDirectory(work.resolve("source"));
-        ProcessBuilder source =
-                member(first, urls, "--enable-v2", "--cert-file=" + own.cert(), "--key-file=" + own.key());
-        try (ServerProcess running = ServerProcess.launch(source, first, plain)) {
+        ServerCommand source = ServerCommand.quorate(work.resolve("source"))
+                .clients(urls, plain)
+                .flags("--enable-v2", "--cert-file=" + own.cert(), "--key-file=" + own.key());
+        try (ServerProcess running = source.start()) {
             Program copy = Program.run(List.of(
                     "env",
                     "QUORATE_JAVA_OPTS=" + options,
@@ -51,27 +52,14 @@ class V2SourceTlsIT {
                     "--from=https://localhost:" + secure));
             assertThat(copy.err()).contains(REFUSAL);
 
-            int client = FreePort.next();
-            Path second = Files.createDirectory(work.resolve("joining"));
-            ProcessBuilder joining = member(
-                    second, "http://127.0.0.1:" + client, "--discovery=https://localhost:" + secure + "/v2/keys/c");
-            joining.environment().put("QUORATE_JAVA_OPTS", options);
-            try (ServerProcess waiting = ServerProcess.spawn(joining, second, client)) {
+            ServerCommand joining = ServerCommand.quorate(work.resolve("joining"))
+                    .flags("--discovery=https://localhost:" + secure + "/v2/keys/c")
+                    .javaOptions(options);
+            try (ServerProcess waiting = joining.spawn()) {
                 waiting.awaitLine(REFUSAL);
                 waiting.kill();
             }
         }
-    }
-
-    private static ProcessBuilder member(Path folder, String urls, String... flags) {
-        ProcessBuilder command = new ProcessBuilder(
-                TestPrograms.quorate().toString(),
-                "--data-dir=" + folder.resolve("data"),
-                "--listen-client-urls=" + urls,
-                "--advertise-client-urls=" + urls,
-                "--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
-        command.command().addAll(List.of(flags));
-        return command;
     }
 
     /** Returns the options of a JVM that trusts an authority. */

@@ -2,13 +2,13 @@
 package dev.quorate.dist.v3;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.dist.harness.Rpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -40,8 +40,7 @@ public final class Connection implements AutoCloseable {
     private final ManagedChannel channel;
 
     public Connection(String endpoint) {
-        channel = NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
+        channel = Rpc.channelBuilder(endpoint)
                 .directExecutor()
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
                 .build();

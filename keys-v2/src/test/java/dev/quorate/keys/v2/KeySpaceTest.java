@@ -15,6 +15,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -358,9 +359,9 @@ class KeySpaceTest {
                 keys.compareAndSwap("/a", new Condition(Bytes.utf8("2"), 0), withTtl("3", 100)),
                 KeyError.COMPARE_FAILED);
 
-        while (!member.leases().leases().join().ids().isEmpty()) {
-            Thread.onSpinWait(); // the write does not wait for the revocation
-        }
+        // The write does not wait for the revocation.
+        Conditions.await(
+                "the revocation", () -> member.leases().leases().join().ids().isEmpty());
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.PeerCallNames;
 import java.util.List;
@@ -38,9 +39,9 @@ class MemberInClusterTest {
     }
 
     private void awaitVersion(String version) {
-        while (!test.membership().clusterVersion().equals(version)) {
-            Thread.onSpinWait();
-        }
+        Conditions.await(
+                "cluster version " + version,
+                () -> test.membership().clusterVersion().equals(version));
     }
 
     @Test

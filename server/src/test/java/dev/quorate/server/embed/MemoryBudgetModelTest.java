@@ -20,15 +20,16 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.boot.BootException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -143,9 +144,10 @@ class MemoryBudgetModelTest {
             member.kv().put(put(0, 1, 0)).join();
             clear(member);
             // Some bytes are released just after the response.
-            for (int i = 0; i < 10_000 && !used(member).equals(base); i++) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Conditions.holdsWithin(
+                    Duration.ofSeconds(10),
+                    Duration.ofMillis(1),
+                    () -> used(member).equals(base));
             assertThat(used(member)).isEqualTo(base);
         }
     }

@@ -75,7 +75,7 @@ class ThreadsTest {
         Threads threads = new Threads(failures::add);
         threads.timer().execute(() -> {
             running.countDown();
-            while (!threads.timer().isShutdown()) {
+            while (!threads.timer().isShutdown() && !Thread.currentThread().isInterrupted()) {
                 Thread.onSpinWait();
             }
             shut.countDown();

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.contract.NumberedBatches;
+import dev.quorate.api.waiting.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +31,8 @@ final class DefragmentationTest {
         Thread closing = new Thread(engine::close, "close");
         disk.action = () -> {
             closing.start();
-            while (closing.isAlive() && closing.getState() != Thread.State.BLOCKED) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Conditions.await(
+                    "the blocked close", () -> !closing.isAlive() || closing.getState() == Thread.State.BLOCKED);
             closedEarly.set(!closing.isAlive());
         };
 

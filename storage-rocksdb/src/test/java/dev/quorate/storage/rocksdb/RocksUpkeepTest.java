@@ -13,6 +13,7 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.waiting.Conditions;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -220,13 +220,9 @@ final class RocksUpkeepTest {
         try {
             Thread defragmenting = new Thread(defragmentation, "defragmentation");
             defragmenting.start();
-            while (defragmenting.isAlive() && !isMerging(defragmenting)) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Conditions.await("the merge", () -> !defragmenting.isAlive() || isMerging(defragmenting));
             new Thread(closing, "close").start();
-            while (!engine.gate().isClosed()) {
-                LockSupport.parkNanos(1_000_000);
-            }
+            Conditions.await("the closed gate", () -> engine.gate().isClosed());
         } finally {
             threads.setBackgroundThreads(merging, Priority.LOW);
         }

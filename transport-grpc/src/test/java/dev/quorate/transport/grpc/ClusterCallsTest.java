@@ -14,6 +14,7 @@ import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.wire.etcdserverpb.DowngradeRequest;
 import dev.quorate.wire.etcdserverpb.MemberAddRequest;
 import dev.quorate.wire.etcdserverpb.MemberPromoteRequest;
@@ -223,9 +224,7 @@ class ClusterCallsTest {
         CompletableFuture<Status> guarded = open("etcdserverpb.Watch/Watch", requiresLeader());
         CompletableFuture<Status> renewals = open("etcdserverpb.Lease/LeaseKeepAlive", requiresLeader());
         CompletableFuture<Status> other = open("etcdserverpb.Watch/Watch", new Metadata());
-        while (member.lost.size() < 2) {
-            Thread.onSpinWait();
-        }
+        Conditions.await("both streams that require a leader", () -> member.lost.size() >= 2);
         member.lost.forEach(Runnable::run);
         for (CompletableFuture<Status> stream : List.of(guarded, renewals)) {
             assertThat(end(stream).getCode()).isEqualTo(Status.Code.UNAVAILABLE);

@@ -12,6 +12,7 @@ import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.transport.ListenerSettings;
+import dev.quorate.api.waiting.Conditions;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
@@ -37,7 +38,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -295,10 +295,7 @@ class InboundMemoryTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
-            LockSupport.parkNanos(1_000_000);
-        }
+        Conditions.await("the state of the calls", condition::getAsBoolean);
     }
 
     private Socket connect() throws IOException {

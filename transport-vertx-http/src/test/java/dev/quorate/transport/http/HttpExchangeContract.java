@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -34,7 +35,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -114,10 +114,7 @@ abstract class HttpExchangeContract {
         await(client.close());
         await(otherClient.close());
         for (MemoryBudget.Use use : MemoryBudget.Use.values()) { // each way out of a request returns its memory
-            for (int millis = 0; memory.share(use).usedBytes() != 0; millis++) {
-                assertThat(millis).as("wait for %s", use).isLessThan(10_000);
-                LockSupport.parkNanos(1_000_000);
-            }
+            Conditions.await("the release of " + use, () -> memory.share(use).usedBytes() == 0);
         }
         endpoint.stop();
     }

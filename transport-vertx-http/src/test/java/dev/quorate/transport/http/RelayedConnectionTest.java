@@ -9,6 +9,7 @@ import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -28,12 +29,12 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalIoHandler;
 import io.netty.util.AttributeKey;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterAll;
@@ -148,7 +149,7 @@ class RelayedConnectionTest {
     private static int settled(AtomicInteger counter) {
         int last = 0;
         for (int unchanged = 0; unchanged < 10; unchanged++) {
-            LockSupport.parkNanos(20_000_000);
+            Conditions.pause(Duration.ofMillis(20));
             int now = counter.get();
             if (now != last || now == 0) {
                 unchanged = 0;
@@ -159,10 +160,7 @@ class RelayedConnectionTest {
     }
 
     private static void until(BooleanSupplier condition) {
-        for (int millis = 0; !condition.getAsBoolean(); millis++) {
-            assertThat(millis).as("timed out").isLessThan(30_000);
-            LockSupport.parkNanos(1_000_000);
-        }
+        Conditions.await("the state of the connection", condition::getAsBoolean);
     }
 
     /** Writes as the relay does, only while the channel is writable. */

@@ -32,7 +32,7 @@ public final class Recorder implements PeerTransport.Receiver {
 
     @Override
     public void receive(Message message) {
-        while (stalled) {
+        while (stalled && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(1_000_000);
         }
         synchronized (this) {
