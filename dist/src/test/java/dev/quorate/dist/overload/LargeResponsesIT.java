@@ -250,7 +250,8 @@ class LargeResponsesIT {
         TxnResponse response = call(channel, "Txn", request, TxnResponse.getDefaultInstance());
 
         assertAllKeys(response.getResponses(1).getResponseRange().getKvsList());
-        assertThat(metric(SENT_BYTES) - sentBefore).isEqualTo(response.getSerializedSize());
+        Conditions.await(
+                "the response is counted", () -> metric(SENT_BYTES) - sentBefore == response.getSerializedSize());
         awaitUnusedShare();
     }
 

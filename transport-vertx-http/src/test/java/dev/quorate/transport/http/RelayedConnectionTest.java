@@ -214,8 +214,7 @@ class RelayedConnectionTest {
 
         connect().writeAndFlush(bytes);
 
-        until(() -> collected.get() == 1);
-        assertThat(bytes.refCnt()).isZero();
+        until(() -> collected.get() == 1 && bytes.refCnt() == 0);
     }
 
     @Test
@@ -223,7 +222,7 @@ class RelayedConnectionTest {
         Channel channel = connect();
         send(channel, "GET /test HTTP/1.1\r\nHost: x\r\n\r\n".repeat(2000));
         HttpRequest first = await(received);
-        assertThat(requests.usedBytes()).isGreaterThan(50_000);
+        until(() -> requests.usedBytes() > 50_000);
 
         channel.close();
 
