@@ -21,7 +21,8 @@
       </exclusions>
     </dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId></dependency>
+    <!-- The transport of a member, instead of a second copy of Netty. -->
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -4,8 +4,8 @@ package dev.quorate.discovery;
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.DiscoverySettings;
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.client.Scheduler;
 import dev.quorate.client.dns.SrvLookup;
-import dev.quorate.ctl.io.SystemTimer;
 import java.io.IOException;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -18,10 +18,8 @@ public final class NetworkDiscovery implements ClusterDiscovery {
 
     @Override
     public String join(DiscoverySettings settings, long memberId, String self) throws IOException {
-        SystemTimer timer = new SystemTimer();
-        try (Registry registry =
-                settings.url().isEmpty() ? V3Registry.open(settings, timer) : V2Registry.open(settings)) {
-            return new Registration(registry, timer, Long.toHexString(memberId), self).join();
+        try (Registry registry = settings.url().isEmpty() ? V3Registry.open(settings) : V2Registry.open(settings)) {
+            return new Registration(registry, Scheduler.create(), Long.toHexString(memberId), self).join();
         }
     }
 

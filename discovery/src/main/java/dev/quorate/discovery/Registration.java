@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.discovery;
 
-import dev.quorate.ctl.io.Timer;
+import dev.quorate.client.Scheduler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -26,7 +29,7 @@ final class Registration {
     private static final long LONG_WATCH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Registry registry;
-    private final Timer timer;
+    private final Scheduler timer;
     private final String id;
     private final String self;
     private List<Registry.Entry> known = List.of();
@@ -34,7 +37,7 @@ final class Registration {
     private boolean written;
     private int failures; // since the last change or long watch
 
-    Registration(Registry registry, Timer timer, String id, String self) {
+    Registration(Registry registry, Scheduler timer, String id, String self) {
         this.registry = registry;
         this.timer = timer;
         this.id = id;
@@ -97,11 +100,11 @@ final class Registration {
     }
 
     private void awaitChange() throws IOException {
-        long start = timer.monotonicNanos();
+        long start = timer.nanos();
         try {
             registry.awaitChange();
         } finally {
-            changeExpected = timer.monotonicNanos() - start < LONG_WATCH_NANOS;
+            changeExpected = timer.nanos() - start < LONG_WATCH_NANOS;
             if (!changeExpected) {
                 failures = 0;
             }
@@ -116,9 +119,17 @@ final class Registration {
                 .addKeyValue("reason", reason.getMessage())
                 .addKeyValue("backoff", seconds + "s")
                 .log("retry connecting to discovery service");
+        await(timer.schedule(() -> {}, TimeUnit.SECONDS.toNanos(seconds)));
+    }
+
+    /** Waits for a result. As in etcd, every failure is retried. */
+    static <T> T await(Future<T> result) throws IOException {
         try {
-            timer.pause(TimeUnit.SECONDS.toNanos(seconds));
+            return result.get();
+        } catch (ExecutionException e) {
+            throw new UnavailableException(Objects.requireNonNullElse(e.getCause(), e));
         } catch (InterruptedException e) {
+            result.cancel(false);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the discovery service");
         }

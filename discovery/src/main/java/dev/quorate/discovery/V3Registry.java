@@ -3,27 +3,33 @@ package dev.quorate.discovery;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.discovery.DiscoverySettings;
-import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
-import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.ClientSettings;
-import dev.quorate.ctl.client.KvCalls;
-import dev.quorate.ctl.client.Watcher;
-import dev.quorate.ctl.io.Deadline;
-import dev.quorate.ctl.io.Timer;
+import dev.quorate.api.security.CertificateRules;
+import dev.quorate.api.security.Tls;
+import dev.quorate.api.security.TlsFiles;
+import dev.quorate.api.security.TlsProtocols;
+import dev.quorate.api.security.TlsSettings;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.client.channel.Channel;
+import dev.quorate.client.grpc.GrpcChannel;
+import dev.quorate.client.grpc.GrpcSettings;
+import dev.quorate.security.PemTls;
 import java.io.IOException;
-import java.time.Duration;
+import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,17 +38,12 @@ final class V3Registry implements Registry {
     private static final Logger LOG = LoggerFactory.getLogger(V3Registry.class);
     private static final String PREFIX = "/_etcd/registry/";
 
-    private final ClientSettings settings;
-    private final Duration requestTimeout;
-    private final Timer timer;
+    private final RemoteServices client;
     private final String directory;
-    private @Nullable Client client;
     private long revision;
 
-    private V3Registry(ClientSettings settings, Duration requestTimeout, Timer timer, String token) {
-        this.settings = settings;
-        this.requestTimeout = requestTimeout;
-        this.timer = timer;
+    private V3Registry(RemoteServices client, String token) {
+        this.client = client;
         this.directory = directoryOf(token);
     }
 
@@ -59,30 +60,54 @@ final class V3Registry implements Registry {
         return String.join("", names);
     }
 
-    static V3Registry open(DiscoverySettings settings, Timer timer) {
+    static V3Registry open(DiscoverySettings settings) throws IOException {
         DiscoverySettings.ClientSettings client = settings.client();
-        DiscoverySettings.Certificates tls = client.tls();
         String[] user = client.password().isEmpty()
                 ? client.user().split(":", 2)
                 : new String[] {client.user(), client.password()};
-        return new V3Registry(
-                new ClientSettings(
-                        settings.endpoints(),
-                        new ClientSettings.Certificates(
-                                tls.cert(), tls.key(), tls.authorities(), "", tls.insecure(), tls.skipVerify()),
-                        new ClientSettings.Credentials(user[0], user.length > 1 ? user[1] : "", ""),
-                        client.dialTimeout().toNanos(),
-                        client.keepAliveTime().toNanos(),
-                        client.keepAliveTimeout().toNanos(),
-                        ClientSettings.Sizes.DEFAULT),
-                client.requestTimeout(),
-                timer,
-                settings.token());
+        RemoteSettings remote = RemoteSettings.defaults()
+                .withTimeLimit(client.requestTimeout())
+                .withUser(user[0], user.length > 1 ? user[1] : "")
+                .withWarnings(LOG::warn);
+        Map<String, Channel> channels = new HashMap<>();
+        try {
+            for (String url : settings.endpoints()) {
+                channels.put(url, new GrpcChannel(url, channelSettings(client, url)));
+            }
+            return new V3Registry(RemoteServices.create(settings.endpoints(), channels::get, remote), settings.token());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static GrpcSettings channelSettings(DiscoverySettings.ClientSettings client, String url)
+            throws IOException {
+        DiscoverySettings.Certificates files = client.tls();
+        boolean configured = url.matches("(https|unixs):.*")
+                || !files.insecure()
+                || files.skipVerify()
+                || !(files.cert() + files.key() + files.authorities()).isEmpty();
+        Tls.Credentials tls = !configured
+                ? null
+                : new PemTls()
+                        .loadClient(new TlsSettings(
+                                new TlsFiles(files.cert(), files.key(), "", "", files.authorities(), ""),
+                                CertificateRules.NONE,
+                                TlsProtocols.DEFAULTS,
+                                files.skipVerify()));
+        return new GrpcSettings(
+                tls == null ? List.of() : List.of(tls.keys()),
+                tls == null ? List.of() : List.of(tls.trust()),
+                client.dialTimeout(),
+                new GrpcSettings.Pings(client.keepAliveTime(), client.keepAliveTimeout(), false),
+                GrpcSettings.DEFAULTS.sendBytesMax(),
+                GrpcSettings.DEFAULTS.receiveBytesMax());
     }
 
     @Override
     public int size() throws IOException {
-        RangeResponse found = call(kv -> kv.range(RangeRequest.of(Bytes.utf8(directory + "/_config/size"))));
+        RangeResponse found =
+                Registration.await(client.kv().range(RangeRequest.of(Bytes.utf8(directory + "/_config/size"))));
         if (found.kvs().isEmpty()) {
             throw new IOException("discovery: size key not found");
         }
@@ -99,7 +124,7 @@ final class V3Registry implements Registry {
 
     @Override
     public List<Entry> entries() throws IOException {
-        RangeResponse found = call(kv -> kv.range(RangeRequest.of(members())));
+        RangeResponse found = Registration.await(client.kv().range(RangeRequest.of(members())));
         revision = found.header().revision();
         return found.kvs().stream()
                 .map(key -> {
@@ -116,50 +141,33 @@ final class V3Registry implements Registry {
 
     @Override
     public void register(String id, String value) throws IOException {
-        call(kv -> kv.put(PutRequest.of(Bytes.utf8(directory + "/members/" + id), Bytes.utf8(value))));
+        Registration.await(client.kv().put(PutRequest.of(Bytes.utf8(directory + "/members/" + id), Bytes.utf8(value))));
     }
 
     @Override
     public void awaitChange() throws IOException {
-        try (Watcher watcher =
-                new Watcher(connected(), WatchCreateRequest.of(members()).from(revision + 1), false)) {
-            WatchResponse response = watcher.next();
-            if (response.canceled()) {
-                throw new UnavailableException("the watch was canceled: "
-                        + (response.compactRevision() > 0 ? "its revision is compacted" : response.cancelReason()));
+        Semaphore available = new Semaphore(0);
+        try (WatchStream stream = client.watches().open(available::release)) {
+            stream.create(WatchCreateRequest.of(members()).from(revision + 1));
+            while (true) {
+                WatchResponse response = stream.poll();
+                if (response == null) {
+                    available.acquire();
+                } else if (response.canceled()) {
+                    throw new UnavailableException("the watch was canceled: "
+                            + (response.compactRevision() > 0 ? "its revision is compacted" : response.cancelReason()));
+                } else if (!response.created()) {
+                    return;
+                }
             }
-        } catch (EtcdException e) {
-            throw new UnavailableException(e);
-        }
-    }
-
-    private Client connected() throws IOException {
-        Client known = client;
-        if (known == null) {
-            try {
-                known = Client.create(settings, timer, LOG::warn);
-            } catch (EtcdException e) {
-                throw new UnavailableException(e);
-            }
-            client = known;
-        }
-        return known;
-    }
-
-    /** Performs a call. As in etcd, every failure is retried. */
-    private <T> T call(Function<KvCalls, T> request) throws IOException {
-        Client limited = connected().within(Deadline.after(timer, requestTimeout.toNanos()));
-        try {
-            return request.apply(new KvCalls(limited));
-        } catch (EtcdException e) {
-            throw new UnavailableException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the discovery service");
         }
     }
 
     @Override
     public void close() {
-        if (client != null) {
-            client.close();
-        }
+        client.close();
     }
 }

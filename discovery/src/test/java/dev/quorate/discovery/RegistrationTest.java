@@ -4,10 +4,12 @@ package dev.quorate.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.ctl.io.Timer;
+import dev.quorate.client.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,20 +72,16 @@ class RegistrationTest {
         }
     }
 
-    private final class FakeTimer implements Timer {
+    private final class FakeTimer implements Scheduler {
         @Override
-        public long monotonicNanos() {
+        public long nanos() {
             return nowNanos;
         }
 
         @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public void pause(long nanos) {
+        public Future<?> schedule(Runnable task, long nanos) {
             pausesSeconds.add(TimeUnit.NANOSECONDS.toSeconds(nanos));
+            return CompletableFuture.completedFuture(null);
         }
     }
 
