@@ -1,6 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.client.grpc.GrpcChannel;
+import dev.quorate.client.grpc.GrpcSettings;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.InitialCluster;
@@ -8,7 +19,6 @@ import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -32,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * also contains the classes that connect members.
  */
 final class WarmUp {
-    private static final int CLIENTS_PER_METHOD = 2;
-    private static final int BURST = 16;
+    private static final int KEYS = 1000;
+    private static final int BURST = 32;
 
     private WarmUp() {}
 
@@ -53,21 +64,15 @@ final class WarmUp {
                 parts.add(RunningMember.launch(config));
             }
             RunningMember member = ((RunningMember) parts.get(0)).awaitReady();
-            int port = URI.create(member.clientUrls().get(0)).getPort();
-            WarmUpClient watch = new WarmUpClient(port, WarmUpClient.Method.WATCH);
-            parts.add(watch);
-            watch.send(1);
-            watch.awaitAnswers();
-            List<WarmUpClient> clients = new ArrayList<>();
-            for (int i = 0; i < CLIENTS_PER_METHOD; i++) {
-                clients.add(new WarmUpClient(port, WarmUpClient.Method.PUT));
-                clients.add(new WarmUpClient(port, WarmUpClient.Method.RANGE));
-            }
-            parts.addAll(clients);
+            RemoteServices client = RemoteServices.create(
+                    member.clientUrls(), url -> new GrpcChannel(url, GrpcSettings.DEFAULTS), RemoteSettings.defaults());
+            parts.add(client);
+            WatchStream watch = client.watches().open(() -> {});
+            watch.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("warm"))));
             CompletableFuture<Void> end = new CompletableFuture<>();
             end.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-            return load(clients, end);
-        } catch (IOException | BootException e) {
+            return load(client.kv(), watch, end);
+        } catch (IOException | BootException | CompletionException e) {
             LoggerFactory.getLogger(WarmUp.class).debug("warm-up failed", e);
             return 0;
         } finally {
@@ -105,15 +110,20 @@ final class WarmUp {
         }
     }
 
-    private static long load(List<WarmUpClient> clients, Future<?> end) throws IOException {
+    private static long load(Kv kv, WatchStream watch, Future<?> end) {
+        Bytes value = Bytes.wrap(new byte[256]);
         long answered = 0;
         do {
-            for (WarmUpClient client : clients) {
-                client.send(BURST);
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            for (int i = 0; i < BURST; i++) {
+                Bytes key = Bytes.utf8("warm" + (answered + i) * 7919 % KEYS);
+                calls.add(kv.put(PutRequest.of(key, value)));
+                calls.add(kv.range(RangeRequest.of(key)));
             }
-            for (WarmUpClient client : clients) {
-                client.awaitAnswers();
-                answered += BURST;
+            calls.forEach(CompletableFuture::join);
+            answered += calls.size();
+            while (watch.poll() != null) {
+                // the member sends further events only if these are read
             }
         } while (!end.isDone());
         return answered;
