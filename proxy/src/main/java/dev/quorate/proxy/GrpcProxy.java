@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy;
 
-import dev.quorate.api.error.EtcdError;
-import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -17,7 +14,6 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class GrpcProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
     private static final int TICK_SECONDS = 1;
-    private static final int SYNC_SECONDS_MAX = 5;
     private static final int STOP_SECONDS_MAX = 2;
 
     private final GrpcUpstream upstream;
@@ -54,7 +49,8 @@ public final class GrpcProxy implements AutoCloseable {
     public static GrpcProxy start(ProxySettings settings, Metrics metrics, FaultHandler faults) throws IOException {
         ScheduledExecutorService timer = new GuardedTimer(faults);
         MemoryBudget memory = MemoryBudget.ofJvm();
-        GrpcUpstream upstream = GrpcUpstream.connect(settings.endpoints(), settings.connections(), memory, timer);
+        GrpcUpstream upstream =
+                new GrpcUpstream(settings.endpoints(), settings.syncInterval(), settings.connections(), memory, timer);
         GrpcProxy proxy = new GrpcProxy(upstream, timer);
         try {
             proxy.listen(settings, memory, metrics, faults);
@@ -63,17 +59,14 @@ public final class GrpcProxy implements AutoCloseable {
             throw e;
         }
         timer.scheduleWithFixedDelay(upstream::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
-        long syncNanos = settings.syncInterval().toNanos();
-        if (syncNanos > 0) {
-            timer.scheduleWithFixedDelay(proxy::updateEndpoints, syncNanos, syncNanos, TimeUnit.NANOSECONDS);
-        }
         return proxy;
     }
 
     private void listen(ProxySettings settings, MemoryBudget memory, Metrics metrics, FaultHandler faults)
             throws IOException {
         MemberMetrics pages = new MemberMetrics(
-                settings.connections().tls(), () -> upstream.endpoints().get(0));
+                settings.connections().tls(),
+                () -> upstream.services().endpoints().get(0));
         ProxyCore services = ProxyCore.start(
                 upstream, settings.services(), timer, GuardedTimer::nanos, memory, metrics, pages::read);
         core = services;
@@ -88,33 +81,6 @@ public final class GrpcProxy implements AutoCloseable {
                     .findFirst()
                     .orElseThrow(() -> new IOException("no module on the class path serves metrics"))
                     .start(settings.metricsUrls(), settings.listener().tls(), services, metrics);
-        }
-    }
-
-    private void updateEndpoints() {
-        upstream.cluster(Caller.client("", "", ""))
-                .memberList(true)
-                .orTimeout(SYNC_SECONDS_MAX, TimeUnit.SECONDS)
-                .whenComplete((response, failure) -> {
-                    if (failure == null) {
-                        use(response);
-                    } else {
-                        String error = failure instanceof TimeoutException
-                                ? EtcdError.CONTEXT_DEADLINE_EXCEEDED.text()
-                                : failure.getMessage();
-                        LOG.atInfo().addKeyValue("error", error).log("Auto sync endpoints failed.");
-                    }
-                });
-    }
-
-    private void use(MemberListResponse response) {
-        List<String> urls = response.members().stream()
-                .filter(member -> !member.name().isEmpty() && !member.learner())
-                .flatMap(member -> member.clientUrls().stream())
-                .toList();
-        if (!urls.isEmpty() && !urls.equals(upstream.endpoints())) {
-            upstream.setEndpoints(urls);
-            LOG.atInfo().addKeyValue("endpoints", urls).log("set etcd endpoints by autoSync");
         }
     }
 
@@ -151,6 +117,6 @@ public final class GrpcProxy implements AutoCloseable {
                     .handle((done, failure) -> true)
                     .join();
         }
-        upstream.close();
+        upstream.services().close();
     }
 }

@@ -2,28 +2,31 @@
 package dev.quorate.proxy.cluster;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
-import dev.quorate.api.message.WatchMessages;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.rpc.WatchMethods;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
 import dev.quorate.proxy.service.Upstream;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
-import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Watcher at a member. It always asks for the next response, so gRPC buffers only the one that is arriving. If the
- * {@link WatchIntake} has no room for it, the watcher continues later on a new call. Thread-safe.
+ * {@link WatchIntake} has no room for it, the watcher continues later on a new call. It asks for fragments, since etcd
+ * sends up to 1,000 revisions at once, and passes on the complete revisions of each. Thread-safe.
  */
 final class RemoteWatch implements WatchIntake.Stream {
-    private final Calls calls;
+    private final RemoteServices members;
+    private final CallOptions options;
     private final WatchIntake intake;
     private final WatchCreateRequest request;
     private final Upstream.Responses responses;
@@ -32,8 +35,17 @@ final class RemoteWatch implements WatchIntake.Stream {
     private @Nullable Attempt current; // guarded by this, like the next field
     private boolean ended;
 
-    RemoteWatch(Calls calls, WatchIntake intake, WatchCreateRequest request, Upstream.Responses responses) {
-        this.calls = calls;
+    RemoteWatch(
+            RemoteServices members,
+            String token,
+            WatchIntake intake,
+            WatchCreateRequest request,
+            Upstream.Responses responses) {
+        this.members = members;
+        this.options = new CallOptions(
+                token.isEmpty() ? Map.of("hasleader", "true") : Map.of("hasleader", "true", "token", token),
+                0,
+                ResponseMemory.UNLIMITED);
         this.intake = intake;
         this.request = request;
         this.responses = responses;
@@ -54,7 +66,13 @@ final class RemoteWatch implements WatchIntake.Stream {
             }
             current = attempt;
         }
-        attempt.start();
+        members.channel().whenComplete((channel, failure) -> {
+            if (failure == null) {
+                attempt.start(channel);
+            } else {
+                attempt.onEnd((EtcdException) EtcdException.causeOf(failure), true);
+            }
+        });
     }
 
     /** Ends the watcher; no response follows. */
@@ -67,113 +85,131 @@ final class RemoteWatch implements WatchIntake.Stream {
             intake.release(this);
         }
         if (last != null) {
-            last.stop();
+            last.call.thenAccept(Channel.Call::cancel);
         }
-    }
-
-    /** Notes the progress that a response shows, and returns false if it only confirms a repeated call. */
-    private boolean advance(WatchResponse response) {
-        long revision = response.header().revision();
-        if (response.created() && !response.canceled()) {
-            intake.discard(this);
-            if (createdRevision != Long.MAX_VALUE) {
-                return false;
-            }
-            createdRevision = revision;
-            nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
-            return true;
-        }
-        intake.release(this);
-        Events events = response.events();
-        long last =
-                events.isEmpty() ? revision : events.get(events.size() - 1).kv().modRevision();
-        nextRevision = Math.max(nextRevision, last + 1);
-        return true;
     }
 
     /** One call. What it receives after it was replaced or canceled is ignored. */
-    private final class Attempt extends ClientCall.Listener<Bytes> {
-        private final ClientCall<Bytes, Bytes> call =
-                calls.newStream("etcdserverpb.Watch/Watch", CallOptions.DEFAULT.withStreamTracerFactory(new Meter()));
-        private boolean started; // guarded by the watcher
+    private final class Attempt implements Channel.Listener {
+        private final CompletableFuture<Channel.Call> call = new CompletableFuture<>();
+        private final List<Bytes> unfinished = new ArrayList<>(); // events of one revision; guarded by the watcher
+        private long unfinishedRevision;
 
-        void start() {
-            ProtoWriter writer = new ProtoWriter();
-            WatchMessages.write(writer, request.from(nextRevision));
-            call.start(this, calls.headers(true));
-            call.request(1);
-            call.sendMessage(writer.toBytes());
-            synchronized (RemoteWatch.this) {
-                started = true;
-                if (isCurrent()) {
-                    return;
-                }
-            }
-            stop();
-        }
-
-        /** Cancels the call. Before the request is sent, {@link #start} does it, because sending would throw. */
-        void stop() {
-            synchronized (RemoteWatch.this) {
-                if (!started) {
-                    return;
-                }
-            }
-            call.cancel("the watcher is no longer needed", null);
-        }
-
-        private boolean isCurrent() {
-            return equals(current);
+        void start(Channel channel) {
+            WatchCreateRequest rest = new WatchCreateRequest(
+                    request.range(),
+                    nextRevision,
+                    request.progressNotify(),
+                    request.filters(),
+                    request.prevKv(),
+                    request.watchId(),
+                    true);
+            call.complete(channel.start(
+                    WatchMethods.WATCH, options, WatchMethods.WATCH.request().encode(rest), this));
         }
 
         @Override
-        public void onMessage(Bytes message) {
-            WatchResponse response = WatchMessages.response(new ProtoReader(message));
-            boolean wanted;
+        public void onArriving(long bytes) {
             synchronized (RemoteWatch.this) {
-                wanted = isCurrent() && advance(response);
+                if (!equals(current) || intake.admit(RemoteWatch.this, bytes)) {
+                    return;
+                }
+                current = null;
             }
-            if (wanted) {
-                responses.onResponse(response);
-            }
-            call.request(1);
+            call.thenAccept(Channel.Call::cancel);
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
+        public void onResponse(Bytes message) {
+            WatchResponse response = WatchMethods.WATCH.response().decode(message);
+            WatchResponse wanted;
+            long keptBytes;
             synchronized (RemoteWatch.this) {
-                if (!isCurrent()) {
+                wanted = equals(current) ? advance(response) : null;
+                keptBytes = unfinished.stream().mapToLong(Bytes::length).sum();
+            }
+            if (wanted != null) {
+                responses.onResponse(wanted);
+            }
+            if (keptBytes > 0) {
+                onArriving(keptBytes);
+            }
+            call.thenAccept(Channel.Call::next);
+        }
+
+        /** Notes the progress that a response shows, and returns what is new and complete in it. */
+        private @Nullable WatchResponse advance(WatchResponse response) {
+            long revision = response.header().revision();
+            if (response.created() && !response.canceled()) {
+                intake.discard(RemoteWatch.this);
+                if (createdRevision != Long.MAX_VALUE) {
+                    return null;
+                }
+                createdRevision = revision;
+                nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
+                return response;
+            }
+            Events events = completeRevisions(response);
+            if (response.fragment()) {
+                intake.discard(RemoteWatch.this); // it keeps its turn, or a large revision might never arrive
+                if (events.isEmpty()) {
+                    return null;
+                }
+            } else {
+                intake.release(RemoteWatch.this);
+            }
+            long last = events.isEmpty()
+                    ? revision
+                    : events.get(events.size() - 1).kv().modRevision();
+            nextRevision = Math.max(nextRevision, last + 1);
+            return new WatchResponse(
+                    response.header(),
+                    response.watchId(),
+                    response.created(),
+                    response.canceled(),
+                    response.compactRevision(),
+                    response.cancelReason(),
+                    false,
+                    events);
+        }
+
+        /** Keeps back the last revision of a fragment, which may go on in the next one. */
+        private Events completeRevisions(WatchResponse response) {
+            Events events = response.events();
+            if (!response.fragment() && unfinished.isEmpty()) {
+                return events;
+            }
+            List<Bytes> complete = new ArrayList<>();
+            for (int i = 0; i < events.size(); i++) {
+                long revision = events.get(i).kv().modRevision();
+                if (revision != unfinishedRevision) {
+                    complete.addAll(unfinished);
+                    unfinished.clear();
+                    unfinishedRevision = revision;
+                }
+                unfinished.add(events.encoded().get(i));
+            }
+            if (!response.fragment()) {
+                complete.addAll(unfinished);
+                unfinished.clear();
+            }
+            unfinished.replaceAll(Bytes::compact); // a slice would keep its whole fragment
+            return Events.ofEncoded(complete);
+        }
+
+        @Override
+        public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+            synchronized (RemoteWatch.this) {
+                if (!equals(current)) {
                     return;
                 }
                 current = null;
                 intake.release(RemoteWatch.this);
             }
             responses.onEnd(
-                    status.isOk()
+                    failure == null || failure.code() == StatusCode.CANCELED // also when its endpoint is removed
                             ? new EtcdException(StatusCode.UNAVAILABLE, "the member has ended the stream")
-                            : Calls.failureOf(status));
-        }
-
-        private void arrived(long bytes) {
-            synchronized (RemoteWatch.this) {
-                if (!isCurrent() || intake.admit(RemoteWatch.this, bytes)) {
-                    return;
-                }
-                current = null;
-            }
-            stop();
-        }
-
-        private final class Meter extends ClientStreamTracer.Factory {
-            @Override
-            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-                return new ClientStreamTracer() {
-                    @Override
-                    public void inboundWireSize(long bytes) {
-                        arrived(bytes);
-                    }
-                };
-            }
+                            : failure);
         }
     }
 }

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * gRPC client that passes the requests of the proxy to the members of a cluster.
+ * The client of the members, as the proxy needs it: on the sockets of a member, and within its memory budget.
  *
  * <p>Starting point: {@link dev.quorate.proxy.cluster.GrpcUpstream}.
- *
- * <p>Messages are encoded and decoded by {@code dev.quorate.api.message}, as in the server.
  */
 @NullMarked
 package dev.quorate.proxy.cluster;

@@ -2,14 +2,10 @@
 package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
-import dev.quorate.api.inbound.Cluster;
-import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
-import dev.quorate.api.inbound.Locks;
-import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchFilter;
@@ -40,6 +36,11 @@ record AdaptedUpstream(Upstream members, Namespace namespace, boolean ordered, A
     }
 
     @Override
+    public Services services() {
+        return members.services();
+    }
+
+    @Override
     public Kv kv(Caller caller) {
         Kv kv = members.kv(caller);
         Kv adapted = ordered ? new OrderedKv(kv, latestRevision) : kv;
@@ -50,31 +51,6 @@ record AdaptedUpstream(Upstream members, Namespace namespace, boolean ordered, A
     public Leases leases(Caller caller) {
         Leases leases = members.leases(caller);
         return hasNamespace() ? new NamespacedLeases(leases, namespace) : leases;
-    }
-
-    @Override
-    public Cluster cluster(Caller caller) {
-        return members.cluster(caller);
-    }
-
-    @Override
-    public Maintenance maintenance(Caller caller) {
-        return members.maintenance(caller);
-    }
-
-    @Override
-    public Auth auth(Caller caller) {
-        return members.auth(caller);
-    }
-
-    @Override
-    public Locks locks(Caller caller) {
-        return members.locks(caller);
-    }
-
-    @Override
-    public Elections elections(Caller caller) {
-        return members.elections(caller);
     }
 
     @Override

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.service;
 
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.memory.ResponseMemory;
@@ -70,7 +72,8 @@ record CachedKv(Kv kv, KvCache cache, boolean readsCached, ProxyMetrics metrics)
 
     @Override
     public CompletableFuture<RangeStream> rangeStream(RangeRequest request) {
-        return kv.rangeStream(request);
+        return CompletableFuture.failedFuture(new EtcdException(
+                StatusCode.UNIMPLEMENTED, "RangeStream is not supported by the gRPC proxy")); // as in etcd
     }
 
     @Override

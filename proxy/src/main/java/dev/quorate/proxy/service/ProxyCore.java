@@ -169,27 +169,27 @@ public final class ProxyCore implements ProxyServices {
 
     @Override
     public Locks locks() {
-        return parts.upstream.locks(caller);
+        return parts.upstream.services().as(caller).locks();
     }
 
     @Override
     public Elections elections() {
-        return parts.upstream.elections(caller);
+        return parts.upstream.services().as(caller).elections();
     }
 
     @Override
     public Cluster cluster() {
-        return new ProxyMembers(parts.upstream.cluster(caller), parts.registry, parts.self);
+        return new ProxyMembers(parts.upstream.services().as(caller).cluster(), parts.registry, parts.self);
     }
 
     @Override
     public Maintenance maintenance() {
-        return parts.upstream.maintenance(caller);
+        return parts.upstream.services().as(caller).maintenance();
     }
 
     @Override
     public Auth auth() {
-        return parts.upstream.auth(caller);
+        return parts.upstream.services().as(caller).auth();
     }
 
     @Override

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.service;
 
-import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
-import dev.quorate.api.inbound.Cluster;
-import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
-import dev.quorate.api.inbound.Locks;
-import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import org.apiguardian.api.API;
@@ -19,61 +15,14 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public interface Upstream {
-    /**
-     * Returns the key-value service.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
+    /** Returns all services as the members have them. */
+    Services services();
+
+    /** Returns the key-value service. */
     Kv kv(Caller caller);
 
-    /**
-     * Returns the lease service. Renewals of one lease that overlap are sent once.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
+    /** Returns the lease service. A lease has one renewal in flight at a time. */
     Leases leases(Caller caller);
-
-    /**
-     * Returns the cluster service.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
-    Cluster cluster(Caller caller);
-
-    /**
-     * Returns the maintenance service.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
-    Maintenance maintenance(Caller caller);
-
-    /**
-     * Returns the service for users and roles.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
-    Auth auth(Caller caller);
-
-    /**
-     * Returns the lock service.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
-    Locks locks(Caller caller);
-
-    /**
-     * Returns the election service.
-     *
-     * @param caller the caller, whose token is passed on
-     * @return the service
-     */
-    Elections elections(Caller caller);
 
     /**
      * Creates a watcher with a connection of its own to a member that knows a leader. The connection ends when the

@@ -23,6 +23,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.proxy.service.Upstream;
 import dev.quorate.raft.spi.contract.KeepAliveTimers;
 import io.grpc.HandlerRegistry;
@@ -33,11 +34,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +57,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Runs against a server that records the calls. The test sends the responses. */
+@Timeout(60)
 class GrpcUpstreamTest {
     /** A message that the server has received. */
     private record Received(ServerCall<Bytes, Bytes> call, Metadata headers, Bytes message) {
@@ -69,9 +75,36 @@ class GrpcUpstreamTest {
             call.sendMessage(writer.toBytes());
         }
 
+        void fragment(boolean more, long... revisions) {
+            List<Bytes> events = Arrays.stream(revisions)
+                    .mapToObj(revision -> new KeyValue(Bytes.utf8("a"), 1, revision, 1, Bytes.EMPTY, 0))
+                    .map(kv -> Events.encode(EventType.PUT, kv.encode(), null))
+                    .toList();
+            call.sendMessage(WatchMethods.WATCH
+                    .response()
+                    .encode(new WatchResponse(
+                            ResponseHeader.ofRevision(10), 0, false, false, 0, "", more, Events.ofEncoded(events))));
+        }
+
         void put(long revision, int valueBytes) {
             KeyValue kv = new KeyValue(Bytes.utf8("a"), revision, revision, 1, Bytes.wrap(new byte[valueBytes]), 0);
             respond(false, revision, Events.ofEncoded(List.of(Events.encode(EventType.PUT, kv.encode(), null))));
+        }
+    }
+
+    private static final class Raw implements MethodDescriptor.Marshaller<Bytes> {
+        @Override
+        public InputStream stream(Bytes message) {
+            return new ByteArrayInputStream(message.toArray());
+        }
+
+        @Override
+        public Bytes parse(InputStream stream) {
+            try {
+                return Bytes.wrap(stream.readAllBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 
@@ -94,8 +127,9 @@ class GrpcUpstreamTest {
                 })
                 .build()
                 .start();
-        upstream = GrpcUpstream.connect(
+        upstream = new GrpcUpstream(
                 List.of("http://127.0.0.1:" + server.getPort()),
+                Duration.ZERO,
                 new ConnectionSettings(null, Duration.ZERO, Duration.ZERO, false, 1000, 16 << 20),
                 memory,
                 tasks::add);
@@ -103,7 +137,7 @@ class GrpcUpstreamTest {
 
     @AfterEach
     void stop() {
-        upstream.close();
+        upstream.services().close();
         server.shutdownNow();
     }
 
@@ -112,8 +146,8 @@ class GrpcUpstreamTest {
                 MethodDescriptor.<Bytes, Bytes>newBuilder()
                         .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                         .setFullMethodName(name)
-                        .setRequestMarshaller(MessageBytes.INSTANCE)
-                        .setResponseMarshaller(MessageBytes.INSTANCE)
+                        .setRequestMarshaller(new Raw())
+                        .setResponseMarshaller(new Raw())
                         .build(),
                 this::listen);
     }
@@ -141,19 +175,20 @@ class GrpcUpstreamTest {
     }
 
     @Test
-    void sendsOverlappingRenewalsOfALeaseOnce() throws InterruptedException {
+    void hasOneRenewalOfALeaseInFlight() throws InterruptedException {
         Caller one = Caller.client("", "", "10.0.0.1:1");
         Caller two = Caller.client("", "", "10.0.0.2:1");
         CompletableFuture<LeaseKeepAliveResponse> first = upstream.leases(one).keepAlive(7);
+        Received seven = received.take();
         CompletableFuture<LeaseKeepAliveResponse> second = upstream.leases(two).keepAlive(7);
         CompletableFuture<LeaseKeepAliveResponse> other = upstream.leases(two).keepAlive(8);
-        Received seven = received.take();
         Received eight = received.take();
         assertThat(idOf(seven)).isEqualTo(7);
         assertThat(idOf(eight)).isEqualTo(8);
         assertThat(eight.call()).isSameAs(seven.call());
         seven.renewed(7);
         eight.renewed(8);
+        received.take().renewed(7);
         assertThat(first.join().ttlSeconds()).isEqualTo(60);
         assertThat(second.join().id()).isEqualTo(7);
         assertThat(other.join().id()).isEqualTo(8);
@@ -181,7 +216,6 @@ class GrpcUpstreamTest {
     }
 
     @Test
-    @Timeout(60)
     void watchersMissNothingWhenTheirResponsesDoNotFitTogether() throws InterruptedException {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         WatchCreateRequest request = WatchCreateRequest.of(KeyRange.single(Bytes.utf8("a")));
@@ -214,7 +248,7 @@ class GrpcUpstreamTest {
                 reopen.run();
                 Received call = received.take();
                 assertThat(WatchMessages.request(new ProtoReader(call.message())))
-                        .isEqualTo(request.from(6));
+                        .isEqualTo(new WatchCreateRequest(request.range(), 6, false, List.of(), false, 0, true));
                 call.respond(true, 10, Events.EMPTY);
                 call.put(6, 3 << 20);
             }
@@ -227,11 +261,42 @@ class GrpcUpstreamTest {
     }
 
     @Test
-    void refusesSnapshotsBeyondTheShareForResponses() {
-        SnapshotStream first = upstream.maintenance(Caller.TRUSTED).snapshot().join();
-        assertThatThrownBy(upstream.maintenance(Caller.TRUSTED).snapshot()::join)
+    void passesOnTheCompleteRevisionsOfEachFragment() throws InterruptedException {
+        BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
+        WatchCreateRequest request = WatchCreateRequest.of(KeyRange.single(Bytes.utf8("a")));
+        upstream.watch(Caller.TRUSTED, request.from(5), new Upstream.Responses() {
+            @Override
+            public void onResponse(WatchResponse response) {
+                seen.add(response.events().stream()
+                        .map(event -> event.kv().modRevision())
+                        .toList());
+            }
+
+            @Override
+            public void onEnd(Throwable cause) {
+                seen.add(cause);
+            }
+        });
+        Received call = received.take();
+        call.respond(true, 10, Events.EMPTY);
+        assertThat(seen.take()).isEqualTo(List.of());
+        call.fragment(true, 5, 6, 7);
+        assertThat(seen.take()).isEqualTo(List.of(5L, 6L));
+        call.fragment(true, 7);
+        call.fragment(false, 7, 8);
+        assertThat(seen.take()).isEqualTo(List.of(7L, 7L, 7L, 8L));
+        assertThat(memory.share(MemoryBudget.Use.WATCHES).usedBytes()).isZero();
+    }
+
+    @Test
+    void refusesSnapshotsBeyondTheShareForResponses() throws InterruptedException {
+        CompletableFuture<SnapshotStream> first =
+                upstream.services().maintenance().snapshot();
+        Received call = received.take();
+        assertThatThrownBy(upstream.services().maintenance().snapshot()::join)
                 .hasMessageContaining("etcdserver: too many requests");
-        first.close();
+        call.call().close(Status.OK, new Metadata());
+        first.join().close();
         assertThat(memory.share(MemoryBudget.Use.RESPONSES).usedBytes()).isZero();
     }
 
@@ -260,7 +325,6 @@ class GrpcUpstreamTest {
     }
 
     @Test
-    @Timeout(30)
     void closesTheOldestRenewalsWhenTheirTokensAreTooLong() throws InterruptedException {
         CompletableFuture<?> oldest =
                 upstream.leases(Caller.client("first", "", "")).keepAlive(7);
@@ -268,6 +332,6 @@ class GrpcUpstreamTest {
         for (int i = 0; i < 70; i++) {
             upstream.leases(Caller.client(i + "t".repeat(64_000), "", "")).keepAlive(8);
         }
-        assertThatThrownBy(oldest::get).hasMessageContaining("the proxy no longer needs the stream");
+        assertThatThrownBy(oldest::get).hasMessageContaining("context canceled");
     }
 }

@@ -3,14 +3,10 @@ package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
-import dev.quorate.api.inbound.Cluster;
-import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
-import dev.quorate.api.inbound.Locks;
-import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
@@ -103,27 +99,7 @@ final class FakeUpstream implements Upstream {
     }
 
     @Override
-    public Cluster cluster(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Maintenance maintenance(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Auth auth(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Locks locks(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Elections elections(Caller caller) {
+    public Services services() {
         throw new UnsupportedOperationException();
     }
 }
