@@ -32,6 +32,9 @@ abstract class Exchange extends Serial {
     private static final long SECOND = 1_000_000_000;
     private static final int LOGINS_MAX = 3;
 
+    /** Repetitions, even without retries, of a call that a connection has refused, as after a GOAWAY. */
+    private static final int REFUSALS_MAX = 2;
+
     /** Time of silence after which a stream that may be idle checks its member. */
     static final long IDLE_NANOS = 5 * SECOND;
 
@@ -204,7 +207,7 @@ abstract class Exchange extends Serial {
             expire(); // the channel or the member has noticed the limit first
         } else if (last.call != null && canLogIn(failure.getMessage()) && isRestartable()) {
             logInAgain();
-        } else if (session.settings.retries()
+        } else if ((session.settings.retries() || (unsent && last.call != null && failures < REFUSALS_MAX))
                 && unavailable
                 && !hopeless
                 && (unprocessed ? isRestartable() : isRepeatable())) {

@@ -10,7 +10,8 @@ import org.apiguardian.api.API;
  *
  * @param timeLimit limit of a call, with its login and all attempts; zero for none
  * @param credentials identity of the client
- * @param retries whether calls are repeated and streams resumed. If not, the first failure ends them
+ * @param retries whether calls are repeated and streams resumed. If not, the first failure ends them, unless a
+ *     connection has refused them
  * @param roundRobin whether calls use all reachable endpoints in turn, instead of one while it works
  * @param followInterval how often the endpoints are replaced with the client URLs of the voting members; zero for never
  * @param warnings receives problems that no call reports; must not block
