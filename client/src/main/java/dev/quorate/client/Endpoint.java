@@ -4,7 +4,7 @@ package dev.quorate.client;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.memory.ResponseMemory;
-import dev.quorate.api.rpc.ClusterMethods;
+import dev.quorate.api.rpc.Method;
 import dev.quorate.client.channel.CallOptions;
 import dev.quorate.client.channel.Channel;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class Endpoint {
     }
 
     /** Sends a call that a member answers at once, unless it is frozen. Returns its failure. */
-    CompletableFuture<@Nullable EtcdException> probe(Map<String, String> metadata) {
+    CompletableFuture<@Nullable EtcdException> probe(Method<?, ?> method, Map<String, String> metadata) {
         Probe started;
         synchronized (this) {
             if (probe != null && !probe.result.isDone()) {
@@ -78,7 +78,7 @@ final class Endpoint {
             probe = started;
         }
         CallOptions options = new CallOptions(metadata, PROBE_NANOS, ResponseMemory.UNLIMITED);
-        channel.start(ClusterMethods.MEMBER_LIST, options, Bytes.EMPTY, started);
+        channel.start(method, options, Bytes.EMPTY, started);
         return started.result;
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
@@ -112,7 +113,9 @@ final class Endpoints implements Consumer<Endpoint> {
         }
         Race started;
         synchronized (this) {
-            if (race != null && race.isCurrent()) {
+            if (closed) {
+                return CompletableFuture.failedFuture(EtcdError.CONTEXT_CANCELED.exception());
+            } else if (race != null && race.isCurrent()) {
                 return race.winner;
             }
             List<Endpoint> order = new ArrayList<>(all.subList(current, all.size()));
@@ -176,8 +179,13 @@ final class Endpoints implements Consumer<Endpoint> {
     }
 
     void close() {
+        Race last;
         synchronized (this) {
             closed = true;
+            last = race;
+        }
+        if (last != null) {
+            last.winner.completeExceptionally(EtcdError.CONTEXT_CANCELED.exception());
         }
         for (Endpoint endpoint : open) {
             endpoint.channel.close();
@@ -209,7 +217,7 @@ final class Endpoints implements Consumer<Endpoint> {
             Endpoint next;
             synchronized (Endpoints.this) {
                 stopTimer();
-                if (winner.isDone() || closed) {
+                if (winner.isDone()) {
                     return;
                 }
                 if (order.size() > 1) {

@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.ClusterMethods;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.CallOptions;
@@ -46,7 +47,8 @@ abstract class Exchange extends Serial {
     private @Nullable Attempt attempt; // null while the exchange is not active
     private @Nullable Future<?> limitTimer;
     private long deadlineNanos;
-    private int failures; // in a row, like the next two
+    private int failures; // in a row, like the next three
+    private int moves;
     private int leaderless;
     private int logins;
 
@@ -82,6 +84,7 @@ abstract class Exchange extends Serial {
         if (attempt == null) {
             session.exchanges.add(this);
             failures = 0;
+            moves = 0;
             leaderless = 0;
             logins = 0;
             attempt = new Attempt();
@@ -193,6 +196,10 @@ abstract class Exchange extends Serial {
         if (unavailable && last.endpoint != null) {
             session.endpoints.leave(last.endpoint);
         }
+        if (last.call != null && scheduler.nanos() - last.sentNanos > SECOND) {
+            failures = 0; // the attempt has lasted, so this is no tight loop
+            logins = 0;
+        }
         leaderless = noLeader ? leaderless + 1 : leaderless;
         boolean hopeless = (learner && session.endpoints.size() == 1)
                 || (noLeader && !calls.awaitsLeader() && leaderless >= session.endpoints.size());
@@ -281,12 +288,18 @@ abstract class Exchange extends Serial {
 
     /** Gives up an attempt whose member does not answer. */
     final void move() {
+        moves++;
         broken(new EtcdException(StatusCode.UNAVAILABLE, "the server does not answer"), false);
     }
 
     /** Returns the time of silence after which {@link #onSilence} is called. It grows, so that a slow call can end. */
     long patienceNanos() {
-        return SECOND << Math.min(failures, 6);
+        return SECOND << Math.min(moves, 6);
+    }
+
+    /** Returns how often all endpoints have been silent since the last response. */
+    final int silentRounds() {
+        return moves / session.endpoints.size();
     }
 
     /** Starts the time of silence anew. */
@@ -303,7 +316,7 @@ abstract class Exchange extends Serial {
         } else if (remaining > 0 || !canMove()) {
             awaitResponse(remaining > 0 ? remaining : patienceNanos());
         } else {
-            awaitResponse(patienceNanos() + SECOND);
+            awaitResponse(Math.max(patienceNanos(), Math.min(scheduler.nanos() - silent.sentNanos, IDLE_NANOS)));
             silent.probe();
         }
     }
@@ -407,6 +420,7 @@ abstract class Exchange extends Serial {
             execute(() -> {
                 if (!ended) {
                     leaderless = 0;
+                    moves = 0;
                     if (needsLeader) {
                         Objects.requireNonNull(endpoint).heardNanos = scheduler.nanos();
                     }
@@ -420,11 +434,7 @@ abstract class Exchange extends Serial {
             execute(() -> {
                 if (ended) {
                     return;
-                }
-                if (scheduler.nanos() - sentNanos > SECOND) {
-                    failures = 0; // the attempt was slow enough to need no back-off
-                }
-                if (failure == null) {
+                } else if (failure == null) {
                     onComplete();
                 } else {
                     broken(failure, unprocessed);
@@ -435,7 +445,10 @@ abstract class Exchange extends Serial {
         /** Leaves the endpoint if it is frozen or has no leader. A write stays, because it may still be answered. */
         void probe() {
             Endpoint probed = Objects.requireNonNull(endpoint);
-            var unused = probed.probe(metadata(token, true))
+            // A member itself ends a stream without a leader, and the token of an old call may have expired.
+            boolean fresh = method.kind() == Method.Kind.UNARY && scheduler.nanos() - sentNanos < 2 * IDLE_NANOS;
+            Method<?, ?> check = fresh ? ClusterMethods.MEMBER_LIST : healthCheck();
+            var unused = probed.probe(check, metadata(fresh ? token : "", fresh))
                     .thenAccept(failure -> execute(() -> {
                         if (failure == null
                                 || !(isUnavailable(failure) || failure.code() == StatusCode.DEADLINE_EXCEEDED)) {
@@ -447,6 +460,12 @@ abstract class Exchange extends Serial {
                             move();
                         }
                     }));
+        }
+
+        /** Returns the health check of gRPC, which needs no token. A probe uses no codec. */
+        private static Method<?, ?> healthCheck() {
+            Method<?, ?> any = ClusterMethods.MEMBER_LIST;
+            return new Method<>("grpc.health.v1.Health/Check", "", any.kind(), true, any.request(), any.response());
         }
 
         void after(long nanos) {

@@ -27,7 +27,6 @@ final class Renewals extends Exchange {
 
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
-    private int moves; // since the last response
 
     Renewals(Calls calls) {
         super(calls, LeaseMethods.KEEP_ALIVE, calls.session().settings.retries());
@@ -83,9 +82,7 @@ final class Renewals extends Exchange {
     /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
     @Override
     long patienceNanos() {
-        return sent.isEmpty()
-                ? UNUSED_NANOS
-                : PATIENCE_NANOS << Math.min(moves / calls.session().endpoints.size(), 4);
+        return sent.isEmpty() ? UNUSED_NANOS : PATIENCE_NANOS << Math.min(silentRounds(), 4);
     }
 
     @Override
@@ -93,7 +90,6 @@ final class Renewals extends Exchange {
         if (sent.isEmpty()) {
             stop();
         } else if (canMove()) {
-            moves++;
             move();
         } else {
             awaitResponse(patienceNanos());
@@ -116,7 +112,6 @@ final class Renewals extends Exchange {
         LeaseKeepAliveResponse response = LeaseMethods.KEEP_ALIVE.response().decode(message);
         Set<CompletableFuture<LeaseKeepAliveResponse>> callers = sent.remove(response.id());
         accepted();
-        moves = 0;
         sendIfDue(response.id());
         awaitResponse(patienceNanos());
         pull();
