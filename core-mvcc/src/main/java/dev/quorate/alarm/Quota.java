@@ -4,6 +4,7 @@ package dev.quorate.alarm;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.schema.Command;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -80,6 +81,16 @@ public final class Quota {
         sampled = size;
         admitted.set(0);
         return size;
+    }
+
+    /** Returns the cost of a command; 0 if the quota does not cover it. */
+    public static long costOf(Command<?> command) {
+        if (command instanceof Command.Put put) {
+            return costOf(put.request());
+        } else if (command instanceof Command.Txn txn) {
+            return costOf(txn.request());
+        }
+        return command instanceof Command.LeaseGrant ? LEASE_BYTES : 0;
     }
 
     public static long costOfLease() {

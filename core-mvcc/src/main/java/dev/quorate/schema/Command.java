@@ -20,6 +20,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.List;
@@ -48,6 +49,11 @@ public sealed interface Command<R>
                 Command.ClusterMemberAttrSet,
                 Command.DowngradeInfoSet,
                 Command.Unknown {
+    /** Command that reads or changes keys. */
+    sealed interface OnKeys {
+        RequestOp request();
+    }
+
     /** Response of commands without a response message. */
     enum NoResponse {
         /** The command was applied. */
@@ -92,7 +98,7 @@ public sealed interface Command<R>
      *
      * @param request the range
      */
-    record Range(RangeRequest request) implements Command<RangeResponse> {
+    record Range(RangeRequest request) implements Command<RangeResponse>, OnKeys {
         @Override
         public CommandKind kind() {
             return CommandKind.RANGE;
@@ -114,7 +120,7 @@ public sealed interface Command<R>
      *
      * @param request key, value and options
      */
-    record Put(PutRequest request) implements Command<PutResponse> {
+    record Put(PutRequest request) implements Command<PutResponse>, OnKeys {
         @Override
         public CommandKind kind() {
             return CommandKind.PUT;
@@ -136,7 +142,7 @@ public sealed interface Command<R>
      *
      * @param request the range
      */
-    record DeleteRange(DeleteRangeRequest request) implements Command<DeleteRangeResponse> {
+    record DeleteRange(DeleteRangeRequest request) implements Command<DeleteRangeResponse>, OnKeys {
         @Override
         public CommandKind kind() {
             return CommandKind.DELETE_RANGE;
@@ -158,7 +164,7 @@ public sealed interface Command<R>
      *
      * @param request the transaction
      */
-    record Txn(TxnRequest request) implements Command<TxnResponse> {
+    record Txn(TxnRequest request) implements Command<TxnResponse>, OnKeys {
         @Override
         public CommandKind kind() {
             return CommandKind.TXN;

@@ -14,9 +14,4 @@ import org.apiguardian.api.API;
  * @param response account of the response; dropped if another member has proposed the command
  */
 @API(status = API.Status.INTERNAL)
-public record CommandContext(CommandHeader header, long index, WriteBatch batch, ResponseMemory response) {
-    /** Creates a context for a whole response. */
-    public CommandContext(CommandHeader header, long index, WriteBatch batch) {
-        this(header, index, batch, ResponseMemory.UNLIMITED);
-    }
-}
+public record CommandContext(CommandHeader header, long index, WriteBatch batch, ResponseMemory response) {}

@@ -21,14 +21,19 @@ import dev.quorate.api.model.TxnResponse;
 import org.apiguardian.api.API;
 
 /**
- * Applies replicated commands. There is one method per kind. Decorators implement this interface too, so that a new
- * command does not compile until each of them handles it.
+ * Applies replicated commands. There is one method per kind, so that a new command does not compile until it is
+ * handled.
  *
  * <p>If a method throws {@link dev.quorate.api.error.EtcdException}, the command has failed and has changed nothing.
  * All methods are confined to the apply thread.
  */
 @API(status = API.Status.INTERNAL)
-public interface CommandTarget {
+public interface CommandTarget extends CommandStage {
+    @Override
+    default <R> R apply(Command<R> command, CommandContext context) {
+        return command.applyTo(this, context);
+    }
+
     /** Reads a range at the revision of the entry. */
     RangeResponse range(RangeRequest request, CommandContext context);
 

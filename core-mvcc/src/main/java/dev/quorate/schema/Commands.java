@@ -147,11 +147,12 @@ public final class Commands {
             case TXN -> new Command.Txn(KvMessages.txn(reader));
             case DELETE_RANGE -> new Command.DeleteRange(KvMessages.deleteRange(reader));
             case RANGE -> new Command.Range(KvMessages.range(reader));
-            case COMPACTION -> compaction(reader);
-            case LEASE_GRANT -> leaseGrant(reader);
-            case LEASE_REVOKE -> leaseRevoke(reader);
+            case COMPACTION -> new Command.Compaction(KvMessages.compaction(reader));
+            case LEASE_GRANT -> new Command.LeaseGrant(LeaseMessages.grantRequest(reader));
+            case LEASE_REVOKE ->
+                new Command.LeaseRevoke(LeaseMessages.revokeRequest(reader).id());
             case LEASE_CHECKPOINT -> leaseCheckpoint(reader);
-            case ALARM -> alarm(reader);
+            case ALARM -> new Command.Alarm(MaintenanceMessages.alarmRequest(reader));
             case CLUSTER_VERSION_SET -> clusterVersionSet(reader);
             case CLUSTER_MEMBER_ATTR_SET -> clusterMemberAttrSet(reader);
             case DOWNGRADE_INFO_SET -> downgradeInfoSet(reader);
@@ -159,18 +160,6 @@ public final class Commands {
             case UNKNOWN -> new Command.Unknown(field, message);
             default -> AuthCommands.decode(field, message);
         };
-    }
-
-    private static Command<?> compaction(ProtoReader reader) {
-        return new Command.Compaction(KvMessages.compaction(reader));
-    }
-
-    private static Command<?> leaseGrant(ProtoReader reader) {
-        return new Command.LeaseGrant(LeaseMessages.grantRequest(reader));
-    }
-
-    private static Command<?> leaseRevoke(ProtoReader reader) {
-        return new Command.LeaseRevoke(LeaseMessages.revokeRequest(reader).id());
     }
 
     private static Command<?> leaseCheckpoint(ProtoReader reader) {
@@ -196,10 +185,6 @@ public final class Commands {
             }
         }
         return new Checkpoint(id, remaining);
-    }
-
-    private static Command<?> alarm(ProtoReader reader) {
-        return new Command.Alarm(MaintenanceMessages.alarmRequest(reader));
     }
 
     private static Command<?> clusterVersionSet(ProtoReader reader) {

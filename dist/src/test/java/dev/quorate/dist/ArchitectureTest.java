@@ -130,7 +130,7 @@ class ArchitectureTest {
                 line("watch", "mvcc"),
                 line("lease", "schema mvcc"),
                 line("auth", "schema lease"),
-                line("alarm", ""),
+                line("alarm", "schema"),
                 line("membership", "schema"));
     }
 

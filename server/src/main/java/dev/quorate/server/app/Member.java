@@ -147,7 +147,7 @@ public final class Member {
         applier = new Applier(
                 state.engine(),
                 state.store().writer(),
-                state.commandTarget(headers, environment, this::activateNoSpace),
+                state.commandChain(headers, environment, this::activateNoSpace),
                 members,
                 new Applier.ApplyListeners(
                         waits,

@@ -19,7 +19,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandCost;
 import dev.quorate.schema.CommandHeader;
-import dev.quorate.schema.CommandTarget;
+import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.replication.AppliedWaits;
 import dev.quorate.server.replication.AppliedWithFailureException;
@@ -64,7 +64,7 @@ public final class Applier implements StateMachine {
 
     private final StorageEngine engine;
     private final MvccWriter writer;
-    private final CommandTarget commands;
+    private final CommandStage commands;
     private final MembershipApplier members;
     private final AppliedWaits waits;
     private final LeaderTracker leaders;
@@ -103,7 +103,7 @@ public final class Applier implements StateMachine {
     public Applier(
             StorageEngine engine,
             MvccWriter writer,
-            CommandTarget commands,
+            CommandStage commands,
             MembershipApplier members,
             ApplyListeners listeners,
             SnapshotTransfer transfer,
@@ -211,7 +211,7 @@ public final class Applier implements StateMachine {
     /** Applies a command that another member proposed. */
     private void apply(Command<?> command, CommandContext context) {
         try {
-            command.applyTo(commands, context);
+            commands.apply(command, context);
         } catch (EtcdException | AppliedWithFailureException e) {
             // Only the client of the member that proposed the command receives the error.
         }

@@ -16,7 +16,7 @@ import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
-import dev.quorate.schema.CommandTarget;
+import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.LeaseRecord;
 import dev.quorate.server.config.AuthConfig;
 import dev.quorate.server.runtime.Environment;
@@ -78,16 +78,16 @@ public record MemberState(
     }
 
     /** Returns the chain that a command passes: alarms and quota, permissions, metrics, and then this state. */
-    public CommandTarget commandTarget(
+    public CommandStage commandChain(
             Headers headers, Environment environment, Supplier<CompletableFuture<?>> activateNoSpace) {
-        CommandTarget changes = new StateApplier(this, headers, environment.clock());
-        CommandTarget counted = new CountingApplier(
+        CommandStage changes = new StateApplier(this, headers, environment.clock());
+        CommandStage counted = new CountingApplier(
                 changes,
                 support.counts(),
                 environment.clock(),
                 environment.metrics(),
                 support.times().slow());
-        CommandTarget permitted = new AuthApplier(counted, auth, new RequestRules(lessor));
+        CommandStage permitted = new AuthApplier(counted, auth, new RequestRules(lessor));
         return new PolicyApplier(permitted, alarms, support.quota(), activateNoSpace);
     }
 

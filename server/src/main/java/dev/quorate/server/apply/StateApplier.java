@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Last target in the chain of command targets: applies commands to keys, leases, alarms, users and the membership.
- * Confined to the apply thread.
+ * Last link of the chain of commands: applies commands to keys, leases, alarms, users and the membership. Confined to
+ * the apply thread.
  */
 final class StateApplier implements CommandTarget {
     private static final Logger LOG = LoggerFactory.getLogger(StateApplier.class);

@@ -6,7 +6,7 @@ import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandKind;
-import dev.quorate.schema.CommandTarget;
+import dev.quorate.schema.CommandStage;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +26,7 @@ public final class CommandProposal<R> extends Proposal<R> {
     private @Nullable RuntimeException failure;
     private @Nullable CompletableFuture<?> failureReported;
 
-    public CommandProposal(long id, Command<R> command, long startNanos) {
-        this(id, command, startNanos, ResponseMemory.UNLIMITED);
-    }
-
-    CommandProposal(long id, Command<R> command, long startNanos, ResponseMemory responseMemory) {
+    public CommandProposal(long id, Command<R> command, long startNanos, ResponseMemory responseMemory) {
         super(id, startNanos);
         this.command = command;
         this.responseMemory = responseMemory;
@@ -49,9 +45,9 @@ public final class CommandProposal<R> extends Proposal<R> {
         return failure != null;
     }
 
-    public void apply(CommandTarget target, CommandContext context) {
+    public void apply(CommandStage chain, CommandContext context) {
         try {
-            response = command.applyTo(target, context);
+            response = chain.apply(command, context);
         } catch (EtcdException e) {
             failure = e;
         } catch (AppliedWithFailureException e) {

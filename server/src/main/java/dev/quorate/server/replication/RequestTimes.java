@@ -82,34 +82,26 @@ public final class RequestTimes {
         long now = clock.monotonicNanos();
         storeReads.observe((now - readNanos) / NANOS_PER_SECOND);
         ranges.observe((now - startNanos) / NANOS_PER_SECOND);
-        if (slow.isSlow(now - startNanos)) {
-            slow.logRead(now - startNanos, request, response);
-        }
+        slow.logIfSlow(now - startNanos, request, response);
     }
 
     public void failed(RangeRequest request, long startNanos, long readNanos, EtcdException failure) {
         long now = clock.monotonicNanos();
         storeReads(false).observe((now - readNanos) / NANOS_PER_SECOND);
         requests("Range", false).observe((now - startNanos) / NANOS_PER_SECOND);
-        if (slow.isSlow(now - startNanos)) {
-            slow.logRead(now - startNanos, request, failure);
-        }
+        slow.logIfSlow(now - startNanos, request, failure);
     }
 
     public void finished(TxnRequest request, long startNanos, TxnResponse response) {
         long nanos = clock.monotonicNanos() - startNanos;
         readOnlyTxns.observe(nanos / NANOS_PER_SECOND);
-        if (slow.isSlow(nanos)) {
-            slow.logRead(nanos, request, response);
-        }
+        slow.logIfSlow(nanos, request, response);
     }
 
     public void failed(TxnRequest request, long startNanos, EtcdException failure) {
         long nanos = clock.monotonicNanos() - startNanos;
         requests("ReadonlyTxn", false).observe(nanos / NANOS_PER_SECOND);
-        if (slow.isSlow(nanos)) {
-            slow.logRead(nanos, request, failure);
-        }
+        slow.logIfSlow(nanos, request, failure);
     }
 
     /** Records the commands of a batch whose proposals were completed. Only called by the apply thread. */

@@ -6,11 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.message.KvResponseParts;
 import dev.quorate.api.message.RequestText;
 import dev.quorate.api.message.ResponseMessages;
-import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
-import dev.quorate.api.model.DeleteRangeRequest;
-import dev.quorate.api.model.LeaseGrantRequest;
-import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseOp;
@@ -18,9 +14,9 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;
-import dev.quorate.schema.CommandKind;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -49,31 +45,23 @@ public final class SlowRequests {
                 "The total number of slow apply requests (likely overloaded from slow disk).");
     }
 
-    /** Returns whether a duration has to be logged. The only method that the path of fast requests calls. */
-    public boolean isSlow(long nanos) {
-        return nanos > expectedNanos;
+    /** Logs a command if it was slow. The outcome is its response or its exception. */
+    public void logIfSlow(long nanos, Command<?> command, CommandContext context, @Nullable Object outcome) {
+        if (nanos > expectedNanos) {
+            log(nanos, "", textOf(context.header(), command), outcome);
+        }
     }
 
-    /**
-     * Logs a slow command.
-     *
-     * @param nanos time that the command took
-     * @param kind kind of the command
-     * @param request its request
-     * @param context context in which it was applied
-     * @param outcome the response or the exception; null for neither
-     */
-    public void logCommand(
-            long nanos, CommandKind kind, Object request, CommandContext context, @Nullable Object outcome) {
-        log(nanos, "", textOf(context.header(), kind, request), outcome);
+    void logIfSlow(long nanos, RangeRequest request, Object outcome) {
+        if (nanos > expectedNanos) {
+            log(nanos, "read-only range ", RequestText.of(request), outcome);
+        }
     }
 
-    void logRead(long nanos, RangeRequest request, Object outcome) {
-        log(nanos, "read-only range ", RequestText.of(request), outcome);
-    }
-
-    void logRead(long nanos, TxnRequest request, Object outcome) {
-        log(nanos, "read-only txn ", RequestText.of(request), outcome);
+    void logIfSlow(long nanos, TxnRequest request, Object outcome) {
+        if (nanos > expectedNanos) {
+            log(nanos, "read-only txn ", RequestText.of(request), outcome);
+        }
     }
 
     private void log(long nanos, String prefix, String request, @Nullable Object outcome) {
@@ -90,31 +78,31 @@ public final class SlowRequests {
         event.log("apply request took too long");
     }
 
-    private static String textOf(CommandHeader header, CommandKind kind, Object request) {
+    private static String textOf(CommandHeader header, Command<?> command) {
         String fields = "ID:" + Long.toUnsignedString(header.id())
                 + (header.username().isEmpty()
                         ? ""
                         : " username:\"" + header.username() + "\" auth_revision:" + header.authRevision());
-        if (request instanceof PutRequest put) {
-            return "header:<" + fields + "> put:<" + RequestText.of(put) + ">";
-        } else if (request instanceof TxnRequest txn) {
-            return "header:<" + fields + "> txn:<" + RequestText.of(txn) + ">";
-        } else if (request instanceof LeaseGrantRequest grant) {
+        if (command instanceof Command.Put put) {
+            return "header:<" + fields + "> put:<" + RequestText.of(put.request()) + ">";
+        } else if (command instanceof Command.Txn txn) {
+            return "header:<" + fields + "> txn:<" + RequestText.of(txn.request()) + ">";
+        } else if (command instanceof Command.LeaseGrant grant) {
             return String.format(
                     Locale.ROOT,
                     "header:<%s> lease_grant:<ttl:%d-second id:%016x>",
                     fields,
-                    grant.ttlSeconds(),
-                    grant.id());
-        } else if (request instanceof RangeRequest range) {
-            return "header:{" + fields + "} range:{" + RequestText.of(range) + "}";
-        } else if (request instanceof DeleteRangeRequest deletion) {
-            return "header:{" + fields + "} delete_range:{" + RequestText.of(deletion) + "}";
-        } else if (request instanceof CompactionRequest compaction) {
-            return "header:{" + fields + "} compaction:{revision:" + compaction.revision()
-                    + (compaction.physical() ? " physical:true}" : "}");
+                    grant.request().ttlSeconds(),
+                    grant.request().id());
+        } else if (command instanceof Command.Range range) {
+            return "header:{" + fields + "} range:{" + RequestText.of(range.request()) + "}";
+        } else if (command instanceof Command.DeleteRange deletion) {
+            return "header:{" + fields + "} delete_range:{" + RequestText.of(deletion.request()) + "}";
+        } else if (command instanceof Command.Compaction compaction) {
+            return "header:{" + fields + "} compaction:{revision:"
+                    + compaction.request().revision() + (compaction.request().physical() ? " physical:true}" : "}");
         }
-        return "header:<" + fields + "> " + kind.label(); // its content may be a secret
+        return "header:<" + fields + "> " + command.kind().label(); // its content may be a secret
     }
 
     private static String responseText(@Nullable Object outcome, boolean readOnly) {

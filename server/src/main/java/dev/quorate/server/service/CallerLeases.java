@@ -12,6 +12,7 @@ import dev.quorate.auth.AuthState;
 import dev.quorate.auth.Identity;
 import dev.quorate.auth.RequestRules;
 import dev.quorate.lease.Lessor;
+import dev.quorate.schema.Command;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.replication.ApplyCatchUp;
 import java.util.concurrent.CompletableFuture;
@@ -22,38 +23,27 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/v3_server.go}.
  */
-final class CallerLeases implements Leases {
-    private final LeaseService leases;
-    private final Access access;
-    private final Lessor lessor;
-    private final ApplyCatchUp catchUp;
-
-    CallerLeases(LeaseService leases, Access access, Lessor lessor, ApplyCatchUp catchUp) {
-        this.leases = leases;
-        this.access = access;
-        this.lessor = lessor;
-        this.catchUp = catchUp;
-    }
-
+record CallerLeases(LeaseService service, Access access, Lessor lessor, ApplyCatchUp catchUp) implements Leases {
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-        return access.asUser(() -> leases.grant(request));
+        return access.asUser(() -> service.grant(request, access));
     }
 
     @Override
     public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
-        return access.asUser(() -> leases.revoke(id)); // the keys are checked when the command is applied
+        // The keys are checked when the command is applied.
+        return access.asUser(() -> access.propose(new Command.LeaseRevoke(id)));
     }
 
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
         if (access.isOpen() || lessor.exists(id)) {
-            return access.checked((auth, caller) -> requireKeys(auth, caller, id, true), () -> leases.keepAlive(id));
+            return access.checked((auth, caller) -> requireKeys(auth, caller, id, true), () -> service.keepAlive(id));
         }
         // The grant of an unknown lease, and the puts of its keys, may be committed but not applied yet.
         return catchUp.await()
                 .thenCompose(reached -> access.checked(
-                        (auth, caller) -> requireKeys(auth, caller, id, true), () -> leases.keepAlive(id)));
+                        (auth, caller) -> requireKeys(auth, caller, id, true), () -> service.keepAlive(id)));
     }
 
     private void requireKeys(AuthState auth, Identity caller, long id, boolean write) {
@@ -63,7 +53,7 @@ final class CallerLeases implements Leases {
 
     @Override
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
-        CompletableFuture<LeaseTimeToLiveResponse> response = access.asUser(() -> leases.timeToLive(id, keys));
+        CompletableFuture<LeaseTimeToLiveResponse> response = access.asUser(() -> service.timeToLive(id, keys));
         if (!keys) {
             return response;
         }
@@ -82,6 +72,6 @@ final class CallerLeases implements Leases {
                         lessor.list().forEach(id -> requireKeys(auth, caller, id, false));
                     }
                 },
-                leases::leases);
+                service::leases);
     }
 }

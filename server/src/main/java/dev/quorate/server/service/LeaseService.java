@@ -86,30 +86,17 @@ final class LeaseService implements Leases {
         this.clock = clock;
     }
 
-    private LeaseService(LeaseService shared, Access access) {
-        this.access = access;
-        this.store = shared.store;
-        this.leaders = shared.leaders;
-        this.lessor = shared.lessor;
-        this.proposals = shared.proposals;
-        this.catchUp = shared.catchUp;
-        this.reads = shared.reads;
-        this.headers = shared.headers;
-        this.leader = shared.leader;
-        this.pauseDetector = shared.pauseDetector;
-        this.fastKeepAlive = shared.fastKeepAlive;
-        this.quota = shared.quota;
-        this.keyMemory = shared.keyMemory;
-        this.clock = shared.clock;
-    }
-
     /** Returns the same service with the permissions of a caller. */
     Leases as(Access caller) {
-        return new CallerLeases(new LeaseService(this, caller), caller, lessor, catchUp);
+        return new CallerLeases(this, caller, lessor, catchUp);
     }
 
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+        return grant(request, access);
+    }
+
+    CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, Access caller) {
         CompletableFuture<LeaseGrantResponse> rejection = quota.rejectIfExceeded(Quota.costOfLease());
         if (rejection != null) {
             return rejection;
@@ -119,7 +106,7 @@ final class LeaseService implements Leases {
             id = proposals.nextId() & Long.MAX_VALUE;
         }
         Command.LeaseGrant grant = new Command.LeaseGrant(new LeaseGrantRequest(request.ttlSeconds(), id));
-        return keyMemory.admitLease(access, () -> access.propose(grant));
+        return keyMemory.admitLease(caller, () -> caller.propose(grant));
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
@@ -27,7 +28,7 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;
-import dev.quorate.schema.CommandTarget;
+import dev.quorate.schema.CommandStage;
 import dev.quorate.server.replication.SlowRequests;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -76,9 +77,9 @@ class CountingApplierTest {
     };
     private final OperationCounts counts = new OperationCounts(metrics);
     private final CountingApplier applier = new CountingApplier(
-            (CommandTarget) Proxy.newProxyInstance(
-                    CommandTarget.class.getClassLoader(),
-                    new Class<?>[] {CommandTarget.class},
+            (CommandStage) Proxy.newProxyInstance(
+                    CommandStage.class.getClassLoader(),
+                    new Class<?>[] {CommandStage.class},
                     (proxy, method, arguments) -> answer()),
             counts,
             new Clock() {
@@ -105,7 +106,7 @@ class CountingApplierTest {
     }
 
     private void apply(Command<?> command) {
-        command.applyTo(applier, new CommandContext(CommandHeader.of(1), 1, new WriteBatch()));
+        applier.apply(command, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
     }
 
     private double count(String what) {

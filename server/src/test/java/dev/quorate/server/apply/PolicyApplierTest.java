@@ -9,6 +9,7 @@ import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
@@ -25,7 +26,7 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;
-import dev.quorate.schema.CommandTarget;
+import dev.quorate.schema.CommandStage;
 import dev.quorate.server.replication.AppliedWithFailureException;
 import dev.quorate.server.replication.CommandProposal;
 import java.lang.reflect.Proxy;
@@ -57,15 +58,16 @@ class PolicyApplierTest {
 
     /** Applies a command to a member with the given quota and storage size. Returns the error for the client. */
     private @Nullable RuntimeException apply(long quotaBytes, long usedBytes, Command<?> command) {
-        CommandTarget next = (CommandTarget) Proxy.newProxyInstance(
-                CommandTarget.class.getClassLoader(), new Class<?>[] {CommandTarget.class}, (proxy, method, args) -> {
-                    applied.add(method.getName());
+        CommandStage next = (CommandStage) Proxy.newProxyInstance(
+                CommandStage.class.getClassLoader(), new Class<?>[] {CommandStage.class}, (proxy, method, args) -> {
+                    applied.add(command.kind().label());
                     return null;
                 });
         PolicyApplier policy =
                 new PolicyApplier(next, alarms, new Quota(quotaBytes, () -> usedBytes), () -> alarmActivated);
         try {
-            command.applyTo(policy, new CommandContext(CommandHeader.of(1), 1, new WriteBatch()));
+            policy.apply(
+                    command, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
             return null;
         } catch (EtcdException | AppliedWithFailureException e) {
             return e;
@@ -108,7 +110,7 @@ class PolicyApplierTest {
     void appliesACommandThatExceedsTheLocalQuotaAndReportsNoSpace() {
         RuntimeException outcome = apply(1000, 2000, PUT);
 
-        assertThat(applied).containsExactly("put");
+        assertThat(applied).containsExactly("Put");
         assertThat(outcome).isInstanceOfSatisfying(AppliedWithFailureException.class, failure -> {
             assertThat(failure.reported()).isSameAs(alarmActivated);
             assertThat(failure.failure()).hasMessage(EtcdError.NO_SPACE.text());
@@ -117,12 +119,14 @@ class PolicyApplierTest {
 
     @Test
     void reportsNoSpaceToTheClientAfterTheAlarmIsActive() {
-        CommandTarget exceeded = (CommandTarget) Proxy.newProxyInstance(
-                CommandTarget.class.getClassLoader(), new Class<?>[] {CommandTarget.class}, (proxy, method, args) -> {
+        CommandStage exceeded = (CommandStage) Proxy.newProxyInstance(
+                CommandStage.class.getClassLoader(), new Class<?>[] {CommandStage.class}, (proxy, method, args) -> {
                     throw new AppliedWithFailureException(alarmActivated, EtcdError.NO_SPACE.exception());
                 });
-        CommandProposal<PutResponse> proposal = new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0);
-        proposal.apply(exceeded, new CommandContext(CommandHeader.of(1), 1, new WriteBatch()));
+        CommandProposal<PutResponse> proposal =
+                new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0, ResponseMemory.UNLIMITED);
+        proposal.apply(
+                exceeded, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
         proposal.finish();
         assertThat(proposal).isNotDone();
 
@@ -135,12 +139,13 @@ class PolicyApplierTest {
     @Test
     void completesAProposalWithItsResponse() {
         PutResponse response = new PutResponse(ResponseHeader.ofRevision(2), null);
-        CommandTarget target = (CommandTarget) Proxy.newProxyInstance(
-                CommandTarget.class.getClassLoader(),
-                new Class<?>[] {CommandTarget.class},
+        CommandStage target = (CommandStage) Proxy.newProxyInstance(
+                CommandStage.class.getClassLoader(),
+                new Class<?>[] {CommandStage.class},
                 (proxy, method, args) -> response);
-        CommandProposal<PutResponse> proposal = new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0);
-        proposal.apply(target, new CommandContext(CommandHeader.of(1), 1, new WriteBatch()));
+        CommandProposal<PutResponse> proposal =
+                new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0, ResponseMemory.UNLIMITED);
+        proposal.apply(target, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
         assertThat(proposal).isNotDone();
         proposal.finish();
 
