@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.storage;
 
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import java.nio.file.Path;
@@ -66,19 +65,10 @@ public interface StorageEngineProvider {
         return open(directory, buckets, commits);
     }
 
-    /**
-     * Opens the store like {@link #open(Path, List, CommitSettings, Clock, Metrics)}, for a member with a memory
-     * budget. Caches and write buffers on the heap may take seven eighths of the share {@code CACHES}.
-     */
+    /** Opens the store for a running member. */
     @API(status = API.Status.INTERNAL)
-    default StorageEngine open(
-            Path directory,
-            List<Bucket> buckets,
-            CommitSettings commits,
-            Clock clock,
-            Metrics metrics,
-            MemoryBudget memory) {
-        return open(directory, buckets, commits, clock, metrics);
+    default StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
+        return open(directory, buckets, context.commits(), context.clock(), context.metrics());
     }
 
     /**

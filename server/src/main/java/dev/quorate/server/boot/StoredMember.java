@@ -6,6 +6,8 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.raft.log.MemoryLog;
@@ -74,13 +76,10 @@ record StoredMember(
                     DataDir.holdsLog(config.storage()) ? null : ClusterBootstrap.of(config, remote);
             DataDir dataDir =
                     parts.own(DataDir.open(directory, config.storage().walDir().orElse(null)));
+            CommitSettings commits =
+                    config.storage().commits().withSync(!config.storage().unsafeNoSync());
             StorageEngine engine = parts.own(provider.open(
-                    dataDir.store(provider.name()),
-                    Buckets.ALL,
-                    config.storage().commits().withSync(!config.storage().unsafeNoSync()),
-                    clock,
-                    metrics,
-                    memory));
+                    dataDir.store(provider.name()), Buckets.ALL, new EngineContext(commits, clock, metrics, memory)));
             v2.checkIfUnversioned(engine);
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
             WalContent content = Wal.read(

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
-import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
-import dev.quorate.api.storage.StorageEngineProvider;
 import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -30,43 +31,31 @@ public final class BboltEngineProvider implements StorageEngineProvider {
 
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
-        return open(directory, buckets, CommitSettings.DEFAULTS);
+        return open(directory, buckets, EngineContext.unmeasured(CommitSettings.DEFAULTS));
     }
 
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits) {
-        return open(directory, buckets, commits, CommitPhases.unmeasured());
+        return open(directory, buckets, EngineContext.unmeasured(commits));
     }
 
     @Override
-    public StorageEngine open(
-            Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
-        return open(directory, buckets, commits, new CommitPhases(clock, metrics));
+    public StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
+        return open(directory, buckets, EngineContext.ofJvm(commits, clock, metrics));
     }
 
     @Override
     @API(status = API.Status.INTERNAL)
-    public StorageEngine open(
-            Path directory,
-            List<Bucket> buckets,
-            CommitSettings commits,
-            Clock clock,
-            Metrics metrics,
-            MemoryBudget memory) {
-        BboltSettings settings = BboltSettings.of(commits, memory);
-        memory.share(MemoryBudget.Use.CACHES).take(settings.cacheBytes() + settings.pendingBytesMax());
-        return BboltEngine.open(
-                new LocalDisk(commits.sync()), directory, buckets, settings, new CommitPhases(clock, metrics));
+    public StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
+        BboltSettings settings = BboltSettings.of(context.commits(), context.memory());
+        context.memory().share(MemoryBudget.Use.CACHES).take(settings.cacheBytes() + settings.pendingBytesMax());
+        CommitPhases phases = new CommitPhases(context.clock(), context.metrics());
+        return BboltEngine.open(new LocalDisk(context.commits().sync()), directory, buckets, settings, phases);
     }
 
     @Override
     public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
         return BboltEngine.openReadOnly(
                 new LocalDisk(true), directory, buckets, BboltSettings.of(CommitSettings.DEFAULTS));
-    }
-
-    private static StorageEngine open(
-            Path directory, List<Bucket> buckets, CommitSettings commits, CommitPhases phases) {
-        return BboltEngine.open(new LocalDisk(commits.sync()), directory, buckets, BboltSettings.of(commits), phases);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.storage.EngineContext;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -42,19 +43,7 @@ final class CommitPhases {
 
     /** Returns an object that records nothing. */
     static CommitPhases unmeasured() {
-        return new CommitPhases(
-                new Clock() {
-                    @Override
-                    public long monotonicNanos() {
-                        return 0;
-                    }
-
-                    @Override
-                    public long wallMillis() {
-                        return 0;
-                    }
-                },
-                Metrics.NONE);
+        return new CommitPhases(EngineContext.STOPPED_CLOCK, Metrics.NONE);
     }
 
     /** Starts a commit, which begins with {@link Phase#SPILL}. */

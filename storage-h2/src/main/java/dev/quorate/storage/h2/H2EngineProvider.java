@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
-import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.CommitSettings;
-import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.EngineContext;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -58,20 +59,14 @@ public final class H2EngineProvider implements StorageEngineProvider {
 
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
-        return open(SCHEMES, directory, buckets, false);
+        return open(directory, buckets, EngineContext.unmeasured(CommitSettings.DEFAULTS));
     }
 
     @Override
     @API(status = API.Status.INTERNAL)
-    public StorageEngine open(
-            Path directory,
-            List<Bucket> buckets,
-            CommitSettings commits,
-            Clock clock,
-            Metrics metrics,
-            MemoryBudget memory) {
-        H2Limits limits = H2Limits.of(memory);
-        memory.share(MemoryBudget.Use.CACHES).take(limits.totalBytes());
+    public StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
+        H2Limits limits = H2Limits.of(context.memory());
+        context.memory().share(MemoryBudget.Use.CACHES).take(limits.totalBytes());
         return open(SCHEMES, directory, buckets, false, limits);
     }
 

@@ -91,16 +91,11 @@ final class RocksEngine implements StorageEngine {
     /**
      * Opens a store.
      *
-     * @param clock measures write stalls; null to measure nothing
+     * @param clock measures write stalls
      * @param budgetBytes size of the memory budget, which the buffers outside the heap follow
      */
     static RocksEngine open(
-            Path directory,
-            List<Bucket> buckets,
-            boolean readOnly,
-            @Nullable Clock clock,
-            Metrics metrics,
-            long budgetBytes) {
+            Path directory, List<Bucket> buckets, boolean readOnly, Clock clock, Metrics metrics, long budgetBytes) {
         StoreLock lock = StoreLock.acquire(directory, readOnly);
         RocksOptions options = new RocksOptions(budgetBytes);
         RocksEngine engine = null;

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
-import dev.quorate.api.memory.JvmMemory;
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.memory.JvmMemory;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
-import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
-import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,34 +40,32 @@ public final class RocksEngineProvider implements StorageEngineProvider {
 
     @Override
     public StorageEngine open(Path directory, List<Bucket> buckets) {
-        load();
-        return RocksEngine.open(directory, buckets, false, null, Metrics.NONE, JvmMemory.heapBytes());
+        return open(directory, buckets, EngineContext.unmeasured(CommitSettings.DEFAULTS));
     }
 
     @Override
-    public StorageEngine open(
-            Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
-        load();
-        return RocksEngine.open(directory, buckets, false, clock, metrics, JvmMemory.heapBytes());
+    public StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
+        return open(directory, buckets, EngineContext.ofJvm(commits, clock, metrics));
     }
 
     @Override
     @API(status = API.Status.INTERNAL)
-    public StorageEngine open(
-            Path directory,
-            List<Bucket> buckets,
-            CommitSettings commits,
-            Clock clock,
-            Metrics metrics,
-            MemoryBudget memory) {
+    public StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
         load();
-        return RocksEngine.open(directory, buckets, false, clock, metrics, memory.heapBytes());
+        return RocksEngine.open(
+                directory,
+                buckets,
+                false,
+                context.clock(),
+                context.metrics(),
+                context.memory().heapBytes());
     }
 
     @Override
     public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
         load();
-        return RocksEngine.open(directory, buckets, true, null, Metrics.NONE, JvmMemory.heapBytes());
+        return RocksEngine.open(
+                directory, buckets, true, EngineContext.STOPPED_CLOCK, Metrics.NONE, JvmMemory.heapBytes());
     }
 
     private static void load() {

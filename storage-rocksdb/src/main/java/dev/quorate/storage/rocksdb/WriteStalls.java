@@ -3,7 +3,6 @@ package dev.quorate.storage.rocksdb;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -17,15 +16,10 @@ final class WriteStalls implements AutoCloseable {
     private final WriteOptions immediate =
             new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final WriteOptions waiting = new WriteOptions().setDisableWAL(true);
-    private final @Nullable Clock clock;
+    private final Clock clock;
     private final Metrics.Histogram seconds;
 
-    /**
-     * Registers the metric.
-     *
-     * @param clock null to measure nothing
-     */
-    WriteStalls(@Nullable Clock clock, Metrics metrics) {
+    WriteStalls(Clock clock, Metrics metrics) {
         this.clock = clock;
         this.seconds = metrics.histogram(
                 "quorate_rocksdb_write_stall_duration_seconds",
@@ -34,9 +28,7 @@ final class WriteStalls implements AutoCloseable {
     }
 
     void write(RocksDB db, WriteBatch rows) throws RocksDBException {
-        if (clock == null) {
-            db.write(waiting, rows);
-        } else if (!tryWrite(db, rows)) {
+        if (!tryWrite(db, rows)) {
             long startNanos = clock.monotonicNanos();
             db.write(waiting, rows);
             seconds.observe((clock.monotonicNanos() - startNanos) / NANOS_PER_SECOND);

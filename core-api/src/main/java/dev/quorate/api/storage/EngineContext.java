@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.storage;
+
+import dev.quorate.api.memory.JvmMemory;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import java.nio.file.Path;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * Settings and resources with which an engine is opened.
+ *
+ * @param commits when the engine commits; an engine that has its own schedule ignores them
+ * @param clock source of time for measurements
+ * @param metrics receives metrics that only this engine has
+ * @param memory caches and write buffers on the heap may take seven eighths of its share {@code CACHES}
+ */
+@API(status = API.Status.INTERNAL)
+public record EngineContext(CommitSettings commits, Clock clock, Metrics metrics, MemoryBudget memory) {
+    /** Clock of an engine that measures nothing. */
+    public static final Clock STOPPED_CLOCK = new Clock() {
+        @Override
+        public long monotonicNanos() {
+            return 0;
+        }
+
+        @Override
+        public long wallMillis() {
+            return 0;
+        }
+    };
+
+    /** Returns the context of an engine that has the JVM for itself. */
+    public static EngineContext ofJvm(CommitSettings commits, Clock clock, Metrics metrics) {
+        return new EngineContext(commits, clock, metrics, new MemoryBudget(JvmMemory.heapBytes()));
+    }
+
+    /** Returns the context of an engine that has the JVM for itself and measures nothing. */
+    public static EngineContext unmeasured(CommitSettings commits) {
+        return ofJvm(commits, STOPPED_CLOCK, Metrics.NONE);
+    }
+}
