@@ -66,7 +66,6 @@
     <grpc.version>1.83.1</grpc.version>
     <h2.version>2.4.240</h2.version>
     <jna.version>5.18.1</jna.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.21.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jimfs.version>1.3.0</jimfs.version>
@@ -171,7 +170,6 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>

@@ -79,14 +79,6 @@ final class RangeReader {
         return index.find(key, revision, new Version());
     }
 
-    @Nullable
-    KeyValue get(Bytes key) {
-        Version version = new Version();
-        return index.find(key, revision, version)
-                ? KeyValue.decode(records.record(version.main(), version.sub()))
-                : null;
-    }
-
     ReadView.Outcome test(KeyRange range, boolean withRecords, Predicate<KeyValue> test) {
         ReadView.Outcome[] outcome = {ReadView.Outcome.ABSENT};
         index.scan(range, revision, (key, offset, length, version) -> {

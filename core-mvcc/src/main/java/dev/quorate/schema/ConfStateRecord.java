@@ -51,31 +51,4 @@ public record ConfStateRecord(
                 .bool("auto_leave", autoLeave)
                 .toBytes();
     }
-
-    /**
-     * Decodes a record.
-     *
-     * @param json the JSON
-     * @return the record
-     * @throws IllegalArgumentException if the JSON is malformed
-     */
-    public static ConfStateRecord decode(Bytes json) {
-        List<Long> voters = List.of();
-        List<Long> learners = List.of();
-        List<Long> votersOutgoing = List.of();
-        List<Long> learnersNext = List.of();
-        boolean autoLeave = false;
-        JsonReader reader = new JsonReader(json);
-        while (reader.next()) {
-            switch (reader.name()) {
-                case "voters" -> voters = reader.numbers();
-                case "learners" -> learners = reader.numbers();
-                case "voters_outgoing" -> votersOutgoing = reader.numbers();
-                case "learners_next" -> learnersNext = reader.numbers();
-                case "auto_leave" -> autoLeave = reader.bool();
-                default -> reader.skip();
-            }
-        }
-        return new ConfStateRecord(voters, learners, votersOutgoing, learnersNext, autoLeave);
-    }
 }

@@ -118,12 +118,6 @@ final class JsonReader {
         return values;
     }
 
-    List<Long> numbers() {
-        List<Long> values = new ArrayList<>();
-        list(() -> values.add(number()));
-        return values;
-    }
-
     void skip() {
         skip(DEPTH_MAX);
     }

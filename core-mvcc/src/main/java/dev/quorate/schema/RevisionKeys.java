@@ -2,7 +2,6 @@
 package dev.quorate.schema;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.Revision;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -96,17 +95,6 @@ public final class RevisionKeys {
     public static long sub(Bytes key) {
         check(key);
         return (long) LONG.get(key.sharedArray(), key.sharedOffset() + SUB);
-    }
-
-    /**
-     * Decodes a key.
-     *
-     * @param key the key
-     * @return its revision
-     * @throws IllegalArgumentException if the length is neither {@value #LENGTH} nor {@value #TOMBSTONE_LENGTH}
-     */
-    public static Revision decode(Bytes key) {
-        return new Revision(main(key), sub(key));
     }
 
     /**

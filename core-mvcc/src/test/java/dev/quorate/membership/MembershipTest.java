@@ -50,8 +50,8 @@ class MembershipTest {
                         e -> assertThat(e.is(error)).as("%s is %s", e, error).isTrue());
     }
 
-    private ConfStateRecord confState() {
-        return ConfStateRecord.decode(Objects.requireNonNull(engine.get(Buckets.META, Buckets.CONF_STATE)));
+    private Bytes confState() {
+        return Objects.requireNonNull(engine.get(Buckets.META, Buckets.CONF_STATE));
     }
 
     @Test
@@ -112,12 +112,14 @@ class MembershipTest {
         apply(new MembershipChange.Update(2, List.of("http://c:1")));
         assertThat(membership.member(2))
                 .isEqualTo(new Member(2, "two", List.of("http://c:1"), List.of("http://b:2"), true));
-        assertThat(confState().learners()).containsExactly(2L);
+        assertThat(confState())
+                .isEqualTo(ConfStateRecord.of(List.of(1L), List.of(2L)).encode());
         apply(new MembershipChange.Promote(2));
         Member promoted = new Member(2, "two", List.of("http://c:1"), List.of("http://b:2"), false);
         assertThat(membership.voters()).containsExactly(voter(1, "http://a:1"), promoted);
         assertThat(Membership.restore(engine).members()).isEqualTo(membership.members());
-        assertThat(confState()).isEqualTo(ConfStateRecord.of(List.of(1L, 2L), List.of()));
+        assertThat(confState())
+                .isEqualTo(ConfStateRecord.of(List.of(1L, 2L), List.of()).encode());
     }
 
     @Test

@@ -23,11 +23,11 @@ class HostileRecordsTest {
             MemberRecords::decodeList,
             VersionsRecord::decode,
             MemberRecords::id,
-            ConfStateRecord::decode,
             DowngradeRecord::decode,
             HashRecord::decode,
             HashRecord::decodeRequest,
-            RevisionKeys::decode,
+            RevisionKeys::main,
+            RevisionKeys::sub,
             RevisionKeys::isTombstone);
 
     private static final List<Bytes> VALID_RECORDS = List.of(

@@ -31,7 +31,8 @@ class RecordsTest {
         assertThat(hex(RevisionKeys.of(2, 0))).isEqualTo("0000000000000002" + "5f" + "0000000000000000");
         assertThat(hex(RevisionKeys.ofTombstone(258, 3)))
                 .isEqualTo("0000000000000102" + "5f" + "0000000000000003" + "74");
-        assertThat(RevisionKeys.decode(RevisionKeys.ofTombstone(258, 3))).isEqualTo(new Revision(258, 3));
+        assertThat(RevisionKeys.main(RevisionKeys.ofTombstone(258, 3))).isEqualTo(258);
+        assertThat(RevisionKeys.sub(RevisionKeys.ofTombstone(258, 3))).isEqualTo(3);
         assertThat(RevisionKeys.isTombstone(RevisionKeys.ofTombstone(1, 1))).isTrue();
         assertThat(RevisionKeys.isTombstone(RevisionKeys.of(1, 1))).isFalse();
     }
@@ -116,12 +117,10 @@ class RecordsTest {
     void confStatesOmitEmptyLists() {
         ConfStateRecord state = ConfStateRecord.of(List.of(0x8e9e05c52164694dL, 2L), List.of());
         assertThat(state.encode().toUtf8()).isEqualTo("{\"voters\":[10276657743932975437,2],\"auto_leave\":false}");
-        assertThat(ConfStateRecord.decode(state.encode())).isEqualTo(state);
         ConfStateRecord joint = new ConfStateRecord(List.of(1L), List.of(2L), List.of(3L, 4L), List.of(5L), true);
         assertThat(joint.encode().toUtf8())
                 .isEqualTo("{\"voters\":[1],\"learners\":[2],\"voters_outgoing\":[3,4],\"learners_next\":[5],"
                         + "\"auto_leave\":true}");
-        assertThat(ConfStateRecord.decode(joint.encode())).isEqualTo(joint);
     }
 
     @Test

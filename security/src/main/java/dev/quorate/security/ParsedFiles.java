@@ -3,6 +3,7 @@ package dev.quorate.security;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ final class ParsedFiles<T> {
             return Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
-        } catch (IOException e) {
+        } catch (IOException | InvalidPathException e) {
             throw new IOException("open " + file + ": " + e.getMessage(), e);
         }
     }

@@ -4,10 +4,6 @@ package dev.quorate.security;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -44,16 +40,7 @@ final class PemKeys {
 
     /** Returns the content of a file; empty if the path is empty. */
     static byte[] read(String file) throws IOException {
-        if (file.isEmpty()) {
-            return new byte[0];
-        }
-        try {
-            return Files.readAllBytes(Path.of(file));
-        } catch (NoSuchFileException e) {
-            throw new IOException("open " + file + ": no such file or directory", e);
-        } catch (IOException | InvalidPathException e) {
-            throw new IOException("open " + file + ": " + e.getMessage(), e);
-        }
+        return file.isEmpty() ? new byte[0] : ParsedFiles.read(file);
     }
 
     /** Reads the first object of a file with a private key: PKCS #1, PKCS #8 or SEC 1, not encrypted. */

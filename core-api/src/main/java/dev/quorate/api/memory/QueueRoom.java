@@ -61,11 +61,6 @@ public final class QueueRoom {
         return heldBytes.get() < (preferred ? 4 : 2) * eighthBytes;
     }
 
-    /** Counts that a caller waits because {@link #hasRoom} was false. */
-    public void countRefusal() {
-        share.countRefusal();
-    }
-
     /** Counts bytes that were added to a queue. */
     public void take(long bytes) {
         heldBytes.addAndGet(bytes);

@@ -413,7 +413,7 @@ public final class AuthMessages {
         Bytes end = Bytes.EMPTY;
         while (reader.next(PERMISSION)) {
             switch (reader.field()) {
-                case 1 -> type = Numbers.permissionType(reader.varint());
+                case 1 -> type = Numbers.PERMISSION_TYPE.of(reader.varint());
                 case 2 -> key = reader.bytes();
                 case 3 -> end = reader.bytes();
                 default -> reader.skip();

@@ -181,8 +181,8 @@ public final class KvMessages {
                 case 2 -> end = reader.bytes();
                 case 3 -> limit = reader.varint();
                 case 4 -> revision = reader.varint();
-                case 5 -> order = Numbers.sortOrder(reader.varint());
-                case 6 -> target = Numbers.sortTarget(reader.varint());
+                case 5 -> order = Numbers.SORT_ORDER.of(reader.varint());
+                case 6 -> target = Numbers.SORT_TARGET.of(reader.varint());
                 case 7 -> serializable = reader.bool();
                 case 8 -> keysOnly = reader.bool();
                 case 9 -> countOnly = reader.bool();
@@ -310,8 +310,8 @@ public final class KvMessages {
         while (reader.next(COMPARE)) {
             int field = reader.field();
             switch (field) {
-                case 1 -> result = Numbers.compareResult(reader.varint());
-                case 2 -> target = Numbers.compareTarget(reader.varint());
+                case 1 -> result = Numbers.COMPARE_RESULT.of(reader.varint());
+                case 2 -> target = Numbers.COMPARE_TARGET.of(reader.varint());
                 case 3 -> key = reader.bytes();
                 case 4, 5, 6, 8 -> {
                     union = field;

@@ -73,9 +73,9 @@ public final class MaintenanceMessages {
         AlarmType alarm = AlarmType.NONE;
         while (reader.next(ALARM_REQUEST)) {
             switch (reader.field()) {
-                case 1 -> action = Numbers.alarmAction(reader.varint());
+                case 1 -> action = Numbers.ALARM_ACTION.of(reader.varint());
                 case 2 -> memberId = reader.varint();
-                case 3 -> alarm = Numbers.alarmType(reader.varint());
+                case 3 -> alarm = Numbers.ALARM_TYPE.of(reader.varint());
                 default -> reader.skip();
             }
         }
@@ -138,7 +138,7 @@ public final class MaintenanceMessages {
         while (reader.next(ALARM_MEMBER)) {
             switch (reader.field()) {
                 case 1 -> memberId = reader.varint();
-                case 2 -> alarm = Numbers.alarmType(reader.varint());
+                case 2 -> alarm = Numbers.ALARM_TYPE.of(reader.varint());
                 default -> reader.skip();
             }
         }
@@ -384,7 +384,7 @@ public final class MaintenanceMessages {
         String version = "";
         while (reader.next(DOWNGRADE_REQUEST)) {
             switch (reader.field()) {
-                case 1 -> action = Numbers.downgradeAction(reader.varint());
+                case 1 -> action = Numbers.DOWNGRADE_ACTION.of(reader.varint());
                 case 2 -> version = reader.string();
                 default -> reader.skip();
             }

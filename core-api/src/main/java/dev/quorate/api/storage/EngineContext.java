@@ -5,8 +5,6 @@ import dev.quorate.api.memory.JvmMemory;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
-import java.nio.file.Path;
-import java.util.List;
 import org.apiguardian.api.API;
 
 /**

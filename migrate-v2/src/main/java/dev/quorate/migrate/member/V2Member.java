@@ -3,8 +3,6 @@ package dev.quorate.migrate.member;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.migrate.store.V2Store;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;
 
@@ -32,18 +30,5 @@ public record V2Member(
     public V2Member {
         members = List.copyOf(members);
         removed = List.copyOf(removed);
-    }
-
-    /**
-     * Reads the last snapshot of a member and applies all later entries of its log. Modifies no file.
-     *
-     * @param snapshots directory of the {@code .snap} files
-     * @param log directory of the Raft log
-     * @return the state
-     * @throws DamagedDataException if the data is incomplete; the message names the file and the offset
-     * @throws UncheckedIOException if a file cannot be read
-     */
-    public static V2Member read(Path snapshots, Path log) {
-        return MemberLog.read(snapshots, log, Long.MAX_VALUE).member();
     }
 }

@@ -53,15 +53,6 @@ public final class V2Request {
     }
 
     /**
-     * Returns the method.
-     *
-     * @return {@code PUT}, {@code POST}, {@code DELETE}, {@code QGET} or {@code SYNC}
-     */
-    public String method() {
-        return method;
-    }
-
-    /**
      * Returns the path.
      *
      * @return {@linkplain RawText raw text}

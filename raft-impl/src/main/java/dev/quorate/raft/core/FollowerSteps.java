@@ -37,7 +37,7 @@ final class FollowerSteps implements RoleSteps {
     public StepResult step(Message message) {
         switch (message.type()) {
             case PROPOSE -> {
-                if (!state.hasLeader() || !state.settings().forwardProposals()) {
+                if (!state.hasLeader()) {
                     return StepResult.PROPOSAL_DROPPED;
                 }
                 outbox.forward(message);

@@ -270,15 +270,6 @@ public final class RaftCore {
     }
 
     /**
-     * Returns term, vote and commit index.
-     *
-     * @return the hard state
-     */
-    public HardState hardState() {
-        return state.hardState();
-    }
-
-    /**
      * Returns the role of this member.
      *
      * @return the role

@@ -20,7 +20,6 @@ import org.apiguardian.api.API;
  * @param preVote whether a candidate requests pre-votes before it enters a new term
  * @param leaseReads whether a leader confirms reads by its leader lease, without a quorum. Relies on bounded clock
  *     drift and requires {@code checkQuorum}
- * @param forwardProposals whether a follower forwards proposals to the leader
  * @param validateConfChanges whether the leader rejects configuration changes that conflict with the current state
  * @param stepDownOnRemoval whether a leader steps down when it is removed from the voters
  * @param asyncStorage whether log and state machine are driven by messages, see {@link Ready}
@@ -39,7 +38,6 @@ public record RaftSettings(
         boolean checkQuorum,
         boolean preVote,
         boolean leaseReads,
-        boolean forwardProposals,
         boolean validateConfChanges,
         boolean stepDownOnRemoval,
         boolean asyncStorage) {
@@ -62,8 +60,8 @@ public record RaftSettings(
     }
 
     /**
-     * Creates a builder. By default proposals are forwarded, configuration changes are validated, all other options are
-     * off, and there are no limits.
+     * Creates a builder. By default configuration changes are validated, all other options are off, and there are no
+     * limits.
      *
      * @param nodeId id of this member
      * @return the builder
@@ -85,7 +83,6 @@ public record RaftSettings(
         private boolean checkQuorum;
         private boolean preVote;
         private boolean leaseReads;
-        private boolean forwardProposals = true;
         private boolean validateConfChanges = true;
         private boolean stepDownOnRemoval;
         private boolean asyncStorage;
@@ -205,17 +202,6 @@ public record RaftSettings(
         }
 
         /**
-         * Sets {@link RaftSettings#forwardProposals}.
-         *
-         * @param forwardProposals whether it is enabled
-         * @return this
-         */
-        public Builder forwardProposals(boolean forwardProposals) {
-            this.forwardProposals = forwardProposals;
-            return this;
-        }
-
-        /**
          * Sets {@link RaftSettings#validateConfChanges}.
          *
          * @param validateConfChanges whether it is enabled
@@ -267,7 +253,6 @@ public record RaftSettings(
                     checkQuorum,
                     preVote,
                     leaseReads,
-                    forwardProposals,
                     validateConfChanges,
                     stepDownOnRemoval,
                     asyncStorage);

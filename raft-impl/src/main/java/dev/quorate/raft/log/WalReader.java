@@ -6,8 +6,8 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -172,24 +172,8 @@ final class WalReader {
     }
 
     private static Entry entry(Bytes content) {
-        long type = 0;
-        long term = 0;
-        long index = 0;
-        Bytes data = Bytes.EMPTY;
-        ProtoReader reader = new ProtoReader(content);
-        while (reader.next()) {
-            switch (reader.field()) {
-                case 1 -> type = reader.varint();
-                case 2 -> term = reader.varint();
-                case 3 -> index = reader.varint();
-                case 4 -> data = reader.bytes();
-                default -> reader.skip();
-            }
-        }
-        if (type < 0 || type > 2) {
-            throw new MalformedProtoException("unknown entry type " + type);
-        }
-        return new Entry(term, index, EntryType.values()[(int) type], data.compact());
+        Entry entry = MessageBytes.readEntry(new ProtoReader(content));
+        return new Entry(entry.term(), entry.index(), entry.type(), entry.data().compact());
     }
 
     private static HardState hardState(Bytes content) {

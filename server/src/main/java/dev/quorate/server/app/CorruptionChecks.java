@@ -75,7 +75,7 @@ final class CorruptionChecks implements MemberHashes {
 
     /** Schedules the checks that the configuration enables. */
     void schedule(Schedule schedule) {
-        CorruptionConfig config = settings.corruption();
+        CorruptionConfig config = settings.config().maintenance().corruption();
         if (!config.interval().isZero()) {
             LOG.atInfo()
                     .addKeyValue("local-member-id", Long.toHexString(memberId()))

@@ -141,7 +141,7 @@ public final class Member {
                 headers,
                 peers.transport(),
                 environment.metrics(),
-                settings.learnersMax(),
+                settings.config().cluster().learnersMax(),
                 this::stopLater);
         members.disconnectRemovedMembers();
         applier = new Applier(

@@ -44,14 +44,15 @@ public record KeyStoreSupport(
                 new Compactor(
                         store.writer(),
                         environment.timer(),
-                        settings.compactionRows(),
-                        settings.compactionPauseNanos(),
+                        settings.config().service().compaction().batchLimit(),
+                        settings.config().service().compaction().batchPause().toNanos(),
                         new CompactionTimes(environment.clock(), environment.metrics())),
                 new OperationCounts(environment.metrics()),
                 new RequestTimes(
                         environment.clock(),
                         environment.metrics(),
-                        new SlowRequests(settings.monitoring().slowApply(), environment.metrics())),
+                        new SlowRequests(
+                                settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
                 new AtomicInteger());
     }
 }

@@ -3,17 +3,15 @@ package dev.quorate.server.runtime;
 
 import dev.quorate.server.config.AuthConfig;
 import dev.quorate.server.config.CompactionConfig;
-import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.config.LeaseConfig;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.MonitoringConfig;
 import java.util.List;
 import org.apiguardian.api.API;
 
 /**
  * Identity and configuration of a running member. Immutable.
  *
- * <p>The package-private methods are shortcuts into the groups of the configuration.
+ * <p>The methods are shortcuts for settings that several parts read, or that need a rule.
  *
  * @param clusterId id of the cluster, unsigned
  * @param memberId id of the member, unsigned
@@ -57,24 +55,12 @@ public record MemberSettings(long clusterId, long memberId, MemberConfig config)
         return config.service().requestBytesMax();
     }
 
-    public int txnOpsMax() {
-        return config.service().txnOpsMax();
-    }
-
     public long watchProgressNanos() {
         return config.service().watchProgressInterval().toNanos();
     }
 
     public LeaseConfig leases() {
         return config.service().leases();
-    }
-
-    public boolean strictReconfigCheck() {
-        return config.cluster().strictReconfigCheck();
-    }
-
-    public int learnersMax() {
-        return config.cluster().learnersMax();
     }
 
     public AuthConfig auth() {
@@ -88,26 +74,6 @@ public record MemberSettings(long clusterId, long memberId, MemberConfig config)
     /** Returns whether the common name of a client certificate identifies a user. */
     public boolean certificatesAreUsers() {
         return config.clients().tls().settings().rules().clientsRequired();
-    }
-
-    public MonitoringConfig monitoring() {
-        return config.maintenance().monitoring();
-    }
-
-    public CorruptionConfig corruption() {
-        return config.maintenance().corruption();
-    }
-
-    public boolean stopsServingOnDefragmentation() {
-        return config.maintenance().stopServingOnDefragmentation();
-    }
-
-    public int compactionRows() {
-        return config.service().compaction().batchLimit();
-    }
-
-    public long compactionPauseNanos() {
-        return config.service().compaction().batchPause().toNanos();
     }
 
     public Retention retention() {

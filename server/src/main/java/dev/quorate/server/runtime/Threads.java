@@ -150,15 +150,11 @@ public final class Threads implements AutoCloseable {
         longReads.shutdown();
         maintenance.shutdown();
         passwords.shutdown();
-        boolean interrupted = false;
         try {
             for (ThreadPoolExecutor executor : List.of(timer, shortReads, longReads, maintenance)) {
                 executor.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
-            interrupted = true;
-        }
-        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -91,7 +91,7 @@ public final class KvService implements Kv {
         this.keyMemory = state.support().memory();
         this.counts = state.support().counts();
         this.times = state.support().times();
-        this.checks = new TxnChecks(settings.txnOpsMax());
+        this.checks = new TxnChecks(settings.config().service().txnOpsMax());
         this.streamChunkBytes = settings.requestBytesMax();
         this.reservations = new ResponseReservations(store, reads);
         this.memory = ResponseMemory.UNLIMITED;

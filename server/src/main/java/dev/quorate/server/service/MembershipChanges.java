@@ -59,7 +59,7 @@ final class MembershipChanges {
         this.catchUp = replication.catchUp();
         this.delays = delays;
         this.memberId = settings.memberId();
-        this.strict = settings.strictReconfigCheck();
+        this.strict = settings.config().cluster().strictReconfigCheck();
     }
 
     CompletableFuture<List<Member>> add(Member member) {

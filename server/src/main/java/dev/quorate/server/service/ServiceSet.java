@@ -91,7 +91,8 @@ public final class ServiceSet implements Services, Delegate.Source {
         versions = new VersionMonitor(membership, replication, environment.faults(), settings);
         transfers = new LeaderTransfers(membership, replication, delays, clock, settings);
         LeaderCalls leader = new LeaderCalls(membership, replication, delays, clock, settings);
-        Defragmentations defragmentations = new Defragmentations(settings.stopsServingOnDefragmentation());
+        Defragmentations defragmentations =
+                new Defragmentations(settings.config().maintenance().stopServingOnDefragmentation());
         maintenance = new MaintenanceService(state, replication, transfers, headers, defragmentations, environment);
         KvService.QuotaAlarmer quota =
                 new KvService.QuotaAlarmer(state.support().quota(), maintenance);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
-import dev.quorate.api.platform.Metrics;
-import dev.quorate.api.platform.Clock;
-import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageEngineProvider;
 import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -40,7 +40,8 @@ public final class BboltEngineProvider implements StorageEngineProvider {
     }
 
     @Override
-    public StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
+    public StorageEngine open(
+            Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         return open(directory, buckets, EngineContext.ofJvm(commits, clock, metrics));
     }
 

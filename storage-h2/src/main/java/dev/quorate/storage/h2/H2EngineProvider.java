@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
-import dev.quorate.api.platform.Metrics;
-import dev.quorate.api.platform.Clock;
-import dev.quorate.api.storage.CommitSettings;
-import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

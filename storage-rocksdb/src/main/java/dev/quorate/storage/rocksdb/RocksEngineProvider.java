@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
-import dev.quorate.api.platform.Clock;
-import dev.quorate.api.storage.CommitSettings;
-import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.memory.JvmMemory;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,8 @@ public final class RocksEngineProvider implements StorageEngineProvider {
     }
 
     @Override
-    public StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
+    public StorageEngine open(
+            Path directory, List<Bucket> buckets, CommitSettings commits, Clock clock, Metrics metrics) {
         return open(directory, buckets, EngineContext.ofJvm(commits, clock, metrics));
     }
 

@@ -252,10 +252,6 @@ public final class Progress {
         return next;
     }
 
-    long pendingSnapshot() {
-        return pendingSnapshot;
-    }
-
     /**
      * Returns the appends in flight.
      *
