@@ -38,6 +38,8 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     private static final Pattern TOO_LATE =
             Pattern.compile("GOAWAY shut down transport|Stream IDs have been exhausted");
 
+    private static final int CAUSES_MAX = 10;
+
     private final Method<?, ?> method;
     private final CallOptions options;
     private final int sendBytesMax;
@@ -191,10 +193,17 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
                 textOf(status));
     }
 
+    /** Returns the text of a status, with its root cause and without the details that Netty adds in further lines. */
     static String textOf(Status status) {
         String text = Objects.requireNonNullElse(status.getDescription(), "");
         Throwable cause = status.getCause();
-        return cause == null ? text : (text.isEmpty() ? "" : text + ": ") + FailureText.of(cause);
+        if (cause == null) {
+            return text;
+        }
+        for (int depth = 0; depth < CAUSES_MAX && cause.getCause() != null; depth++) {
+            cause = cause.getCause();
+        }
+        return text.lines().findFirst().map(line -> line + ": ").orElse("") + FailureText.of(cause);
     }
 
     /** Counts the only response of a call while it arrives, and fails the call when the account has no room. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.error.EtcdException;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,6 +58,14 @@ class GrpcConnectionTest {
                 }
             }
         }
+    }
+
+    @Test
+    void namesTheRootCauseInOneLine() {
+        Status status = Status.UNAVAILABLE
+                .withDescription("io exception\nChannel Pipeline: [SslHandler#0]")
+                .withCause(new IOException("General OpenSslEngine problem", new IOException("unknown authority")));
+        assertThat(GrpcCall.textOf(status)).isEqualTo("io exception: unknown authority");
     }
 
     @Test
