@@ -14,7 +14,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     private final ManagedChannel channel;
     private final CompletableFuture<Void> established = new CompletableFuture<>();
+    private final Set<GrpcCall> calls = ConcurrentHashMap.newKeySet();
     private volatile @Nullable EtcdException abortion;
 
     Connection(ManagedChannel channel) {
@@ -48,6 +51,7 @@ final class Connection {
             established.complete(null);
         } else if (established.isDone()) {
             channel.shutdown(); // calls that a GOAWAY lets finish go on
+            closeIfDrained();
             return;
         } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
             askForCause();
@@ -88,7 +92,24 @@ final class Connection {
             abortion = cause;
         }
         channel.shutdownNow();
+        calls.forEach(call -> call.end(cause)); // grpc-java keeps those whose responses are complete but unread
         established.completeExceptionally(cause);
+    }
+
+    void add(GrpcCall call) {
+        calls.add(call);
+    }
+
+    void remove(GrpcCall call) {
+        calls.remove(call);
+        closeIfDrained();
+    }
+
+    /** After a GOAWAY, grpc-java leaves it to the server to close the socket. */
+    private void closeIfDrained() {
+        if (channel.isShutdown() && calls.isEmpty()) {
+            channel.shutdownNow();
+        }
     }
 
     /** Returns why the connection was aborted, if it was. */

@@ -84,6 +84,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
                         : traced.withDeadlineAfter(options.timeoutNanos(), TimeUnit.NANOSECONDS));
         connection = on;
         call = started;
+        on.add(this);
         started.start(this, headers);
         started.request(isUnary() ? 2 : 1); // a second response would otherwise hold back the end
         started.sendMessage(request);
@@ -122,7 +123,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         end(EtcdError.CONTEXT_CANCELED.exception());
     }
 
-    private void end(EtcdException failure) {
+    void end(EtcdException failure) {
         step(started -> {
             ownFailure = failure;
             started.cancel(failure.getMessage(), null);
@@ -173,6 +174,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         if (failure == null && !status.isOk()) {
             failure = refused ? new EtcdException(StatusCode.UNAVAILABLE, text) : failureOf(status);
         }
+        Objects.requireNonNull(connection).remove(this);
         listener.onEnd(failure, refused || !hasStream);
     }
 
