@@ -17,6 +17,9 @@ import dev.quorate.ctl.io.SystemTimer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +125,32 @@ class Http2ConnectionTest {
                 .isTrue();
         assertThat(mutations.checkLargest(2 << 20, frame(1, 0, 1, ""), frame(9, 0, 1, "\210".repeat(99)), ""))
                 .isFalse();
+    }
+
+    @Test
+    void replacesAConnectionThatHasNoStreamIdLeftAndClosesItAfterItsLastCall() throws IOException {
+        ChannelFactory settings = new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1, 9);
+        CallOptions options = new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED);
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getAllByName("127.0.0.1")[0]);
+                Channel channel =
+                        new Http2Channel(settings, Endpoint.parse("127.0.0.1:" + server.getLocalPort()), null, 1)) {
+            server.setSoTimeout(30_000);
+            Channel.Call first = channel.start(STREAM, options, Bytes.EMPTY, new Results());
+            try (Socket used = server.accept()) {
+                channel.start(STREAM, options, Bytes.EMPTY, new Results());
+                server.accept().close();
+                used.setSoTimeout(30_000);
+                used.getOutputStream().write(Mutations.bytes(frame(4, 0, 0, "")));
+                used.getInputStream().skipNBytes(24); // preface
+                FrameReader reader = new FrameReader(used.getInputStream());
+                while (reader.stream != 1 || reader.type != Frames.DATA) {
+                    reader.next();
+                }
+                first.cancel();
+                assertThat(Mutations.input(used.getInputStream().readAllBytes()))
+                        .isEqualTo(frame(3, 0, 1, "\0\0\0\10"));
+            }
+        }
     }
 
     @Test
