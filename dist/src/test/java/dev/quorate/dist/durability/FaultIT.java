@@ -66,7 +66,7 @@ class FaultIT {
         int rounds = Integer.getInteger("quorate.crash.rounds", 9);
         int members = Integer.getInteger("quorate.crash.members", 3);
         Random random = new Random(seed);
-        Network network = network(members);
+        Network network = Network.cuttableIfPermitted(members);
         List<Fault> faults = new ArrayList<>();
         long checkedResponses = 0;
         String round = "start";
@@ -111,16 +111,6 @@ class FaultIT {
     private static String oneLine(Throwable failure) {
         String text = failure.toString().replaceAll("\\s+", " ");
         return text.substring(0, Math.min(text.length(), 1000));
-    }
-
-    private static Network network(int members) throws InterruptedException {
-        try {
-            return new NamespaceNetwork(members);
-        } catch (IOException e) {
-            System.out.println(
-                    "network faults are skipped, this machine does not permit network namespaces: " + e.getMessage());
-            return Network.loopback();
-        }
     }
 
     private static boolean canCut(Network network) {

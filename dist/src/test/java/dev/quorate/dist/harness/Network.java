@@ -6,6 +6,17 @@ import java.util.List;
 
 /** Network between the members of a cluster. */
 public interface Network extends AutoCloseable {
+    /** Returns a {@link NamespaceNetwork} if this machine permits one, and otherwise the loopback interface. */
+    static Network cuttableIfPermitted(int members) throws InterruptedException {
+        try {
+            return new NamespaceNetwork(members);
+        } catch (IOException e) {
+            System.out.println(
+                    "network faults are skipped, this machine does not permit network namespaces: " + e.getMessage());
+            return loopback();
+        }
+    }
+
     /**
      * Returns the loopback interface, with addresses reserved for one cluster. Its connections cannot be cut.
      *
