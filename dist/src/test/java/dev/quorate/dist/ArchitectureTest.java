@@ -383,12 +383,22 @@ class ArchitectureTest {
                                 "dev.quorate.ctl.shell",
                                 "dev.quorate.ctl.v2",
                                 "dev.quorate.security",
+                                "dev.quorate.ctl.channel",
+                                "dev.quorate.client",
+                                "dev.quorate.client.channel",
                                 "dev.quorate.client.dns",
+                                "dev.quorate.recipe",
                                 "org.jline.utils"),
                         80),
                 new Line(
                         List.of("dev.quorate.ctl.browse"),
-                        List.of(API, FILES, "dev.quorate.ctl..", "com.fasterxml.jackson.core..", "org.snakeyaml.."),
+                        List.of(
+                                API,
+                                FILES,
+                                "dev.quorate.client",
+                                "dev.quorate.ctl..",
+                                "com.fasterxml.jackson.core..",
+                                "org.snakeyaml.."),
                         8),
                 new Line(
                         List.of("dev.quorate.ctl.channel"),
@@ -402,7 +412,7 @@ class ArchitectureTest {
                         5),
                 new Line(
                         List.of("dev.quorate.ctl.migrate"),
-                        List.of(API, "dev.quorate.ctl..", "dev.quorate.migrate.."),
+                        List.of(API, "dev.quorate.client", "dev.quorate.ctl..", "dev.quorate.migrate.."),
                         2),
                 new Line(
                         List.of("dev.quorate.ctl.offline"),

@@ -3,7 +3,8 @@ package dev.quorate.ctl.auth;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.ctl.client.AuthCalls;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -43,27 +44,27 @@ public final class AuthCommands {
 
     /** As in etcdctl, the user root gets the role root if only that is missing. */
     private static void enable(Arguments arguments, Console console) {
-        AuthCalls calls = new AuthCalls(session(arguments, console, "enable").timedClient());
+        Client client = session(arguments, console, "enable").timedClient();
         try {
-            calls.enable();
+            client.auth(Auth::enable);
         } catch (EtcdException e) {
             if (!e.is(EtcdError.ROOT_ROLE_NOT_EXIST)) {
                 throw e;
             }
-            calls.roleAdd(ROOT);
-            calls.userGrantRole(ROOT, ROOT);
-            calls.enable();
+            client.auth(auth -> auth.roleAdd(ROOT));
+            client.auth(auth -> auth.userGrantRole(ROOT, ROOT));
+            client.auth(Auth::enable);
         }
         console.out().println("Authentication Enabled");
     }
 
     private static void disable(Arguments arguments, Console console) {
-        new AuthCalls(session(arguments, console, "disable").timedClient()).disable();
+        session(arguments, console, "disable").timedClient().auth(Auth::disable);
         console.out().println("Authentication Disabled");
     }
 
     private static void status(Arguments arguments, Console console) {
         Session session = session(arguments, console, "status");
-        session.display().show(AuthReports.status(new AuthCalls(session.timedClient()).status()));
+        session.display().show(AuthReports.status(session.timedClient().auth(Auth::status)));
     }
 }

@@ -2,13 +2,11 @@
 package dev.quorate.ctl.auth;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthResponse;
-import dev.quorate.api.model.AuthRoleGrantPermissionRequest;
-import dev.quorate.api.model.AuthRoleRevokePermissionRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.model.PermissionType;
-import dev.quorate.ctl.client.AuthCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -54,21 +52,21 @@ final class RoleCommands {
     private static void add(Arguments arguments, Console console) {
         String role = name(arguments, "add");
         Session session = Session.of(arguments, console);
-        AuthResponse response = new AuthCalls(session.timedClient()).roleAdd(role);
+        AuthResponse response = session.timedClient().auth(auth -> auth.roleAdd(role));
         session.display().show(AuthReports.changed(response, "Role " + role + " created"));
     }
 
     private static void delete(Arguments arguments, Console console) {
         String role = name(arguments, "delete");
         Session session = Session.of(arguments, console);
-        AuthResponse response = new AuthCalls(session.timedClient()).roleDelete(role);
+        AuthResponse response = session.timedClient().auth(auth -> auth.roleDelete(role));
         session.display().show(AuthReports.changed(response, "Role " + role + " deleted"));
     }
 
     private static void get(Arguments arguments, Console console) {
         String role = name(arguments, "get");
         Session session = Session.of(arguments, console);
-        session.display().show(AuthReports.role(role, new AuthCalls(session.timedClient()).roleGet(role)));
+        session.display().show(AuthReports.role(role, session.timedClient().auth(auth -> auth.roleGet(role))));
     }
 
     private static void list(Arguments arguments, Console console) {
@@ -76,7 +74,7 @@ final class RoleCommands {
             throw ExitException.badArguments("role list command requires no arguments");
         }
         Session session = Session.of(arguments, console);
-        session.display().show(AuthReports.roles(new AuthCalls(session.timedClient()).roleList()));
+        session.display().show(AuthReports.roles(session.timedClient().auth(Auth::roleList)));
     }
 
     private static void grant(Arguments arguments, Console console) {
@@ -90,10 +88,10 @@ final class RoleCommands {
             case "READWRITE" -> PermissionType.READWRITE;
             default -> throw ExitException.badArguments("invalid permission type: " + arguments.text(1));
         };
-        AuthRoleGrantPermissionRequest request =
-                new AuthRoleGrantPermissionRequest(arguments.text(0), new Permission(type, range(arguments, 2)));
+        Permission permission = new Permission(type, range(arguments, 2));
         Session session = Session.of(arguments, console);
-        AuthResponse response = new AuthCalls(session.timedClient()).grantPermission(request);
+        AuthResponse response =
+                session.timedClient().auth(auth -> auth.roleGrantPermission(arguments.text(0), permission));
         session.display().show(AuthReports.changed(response, "Role " + arguments.text(0) + " updated"));
     }
 
@@ -105,8 +103,7 @@ final class RoleCommands {
         String role = arguments.text(0);
         KeyRange range = range(arguments, 1);
         Session session = Session.of(arguments, console);
-        AuthResponse response =
-                new AuthCalls(session.timedClient()).revokePermission(new AuthRoleRevokePermissionRequest(role, range));
+        AuthResponse response = session.timedClient().auth(auth -> auth.roleRevokePermission(role, range));
         String keys = "key " + arguments.text(1);
         if (range.isFromKey()) {
             keys = "range [" + arguments.text(1) + ", <open ended>";

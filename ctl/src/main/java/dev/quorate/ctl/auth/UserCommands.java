@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.auth;
 
+import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthNamesResponse;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
-import dev.quorate.ctl.client.AuthCalls;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -57,7 +58,8 @@ final class UserCommands {
         Session session = Session.of(arguments, console);
         session.display()
                 .show(AuthReports.changed(
-                        new AuthCalls(session.timedClient()).userAdd(request), "User " + request.name() + " created"));
+                        session.timedClient().auth(auth -> auth.userAdd(request)),
+                        "User " + request.name() + " created"));
     }
 
     private static AuthUserAddRequest addRequest(Arguments arguments, Console console) {
@@ -117,15 +119,15 @@ final class UserCommands {
         String name = arguments.text(0);
         session.display()
                 .show(AuthReports.changed(
-                        new AuthCalls(session.timedClient()).userDelete(name), "User " + name + " deleted"));
+                        session.timedClient().auth(auth -> auth.userDelete(name)), "User " + name + " deleted"));
     }
 
     private static void get(Arguments arguments, Console console) {
         require(arguments, 1, "user get command requires user name as its argument");
         Session session = Session.of(arguments, console);
-        AuthCalls calls = new AuthCalls(session.timedClient());
+        Client client = session.timedClient();
         String name = arguments.text(0);
-        AuthNamesResponse response = calls.userGet(name);
+        AuthNamesResponse response = client.auth(auth -> auth.userGet(name));
         if (!arguments.bool("detail")) {
             session.display().show(AuthReports.user(name, response));
             return;
@@ -133,14 +135,14 @@ final class UserCommands {
         console.out().println("User: " + name);
         for (String role : response.names()) {
             console.out().print("\n");
-            session.display().show(AuthReports.role(role, calls.roleGet(role)));
+            session.display().show(AuthReports.role(role, client.auth(auth -> auth.roleGet(role))));
         }
     }
 
     private static void list(Arguments arguments, Console console) {
         require(arguments, 0, "user list command requires no arguments");
         Session session = Session.of(arguments, console);
-        session.display().show(AuthReports.users(new AuthCalls(session.timedClient()).userList()));
+        session.display().show(AuthReports.users(session.timedClient().auth(Auth::userList)));
     }
 
     private static void changePassword(Arguments arguments, Console console) {
@@ -150,7 +152,7 @@ final class UserCommands {
         Session session = Session.of(arguments, console);
         session.display()
                 .show(AuthReports.changed(
-                        new AuthCalls(session.timedClient()).userChangePassword(request), "Password updated"));
+                        session.timedClient().auth(auth -> auth.userChangePassword(request)), "Password updated"));
     }
 
     private static void grantRole(Arguments arguments, Console console) {
@@ -160,7 +162,7 @@ final class UserCommands {
         String role = arguments.text(1);
         session.display()
                 .show(AuthReports.changed(
-                        new AuthCalls(session.timedClient()).userGrantRole(user, role),
+                        session.timedClient().auth(auth -> auth.userGrantRole(user, role)),
                         "Role " + role + " is granted to user " + user));
     }
 
@@ -171,7 +173,7 @@ final class UserCommands {
         String role = arguments.text(1);
         session.display()
                 .show(AuthReports.changed(
-                        new AuthCalls(session.timedClient()).userRevokeRole(user, role),
+                        session.timedClient().auth(auth -> auth.userRevokeRole(user, role)),
                         "Role " + role + " is revoked from user " + user));
     }
 }

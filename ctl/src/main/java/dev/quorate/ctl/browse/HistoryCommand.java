@@ -12,10 +12,8 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
-import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.line.Arguments;
@@ -57,7 +55,7 @@ final class HistoryCommand {
         Bytes key = arguments.bytes(0);
         Session session = Session.of(arguments, console);
         Client client = session.client();
-        RangeResponse current = new KvCalls(client.within(session.commandDeadline())).range(RangeRequest.of(key));
+        RangeResponse current = client.within(session.commandDeadline()).range(RangeRequest.of(key));
         new HistoryCommand(client, console.out()).print(key, current);
     }
 
@@ -70,7 +68,8 @@ final class HistoryCommand {
         long first = 1;
         while (first <= last) {
             try (Watcher watcher = new Watcher(
-                    client, WatchCreateRequest.of(KeyRange.single(key)).from(first), false)) {
+                    client.services(),
+                    WatchCreateRequest.of(KeyRange.single(key)).from(first))) {
                 WatchResponse response = next(watcher);
                 for (; response != null && !response.canceled(); response = next(watcher)) {
                     for (Event event : response.events()) {
@@ -100,7 +99,7 @@ final class HistoryCommand {
     /** Returns null if no event must follow and none arrives. */
     private @Nullable WatchResponse next(Watcher watcher) {
         try {
-            return pending ? watcher.next() : watcher.next(Deadline.after(client.timer(), DELETED_NANOS));
+            return pending ? watcher.next() : watcher.next(DELETED_NANOS);
         } catch (EtcdException e) {
             if (pending || !e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
                 throw e;

@@ -6,8 +6,8 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** {@code import}: checks all of standard input, and then stores its keys in transactions. */
 final class ImportCommand {
@@ -82,17 +81,17 @@ final class ImportCommand {
         boolean yaml = ExportCommand.isYaml(arguments);
         boolean dryRun = arguments.bool("dry-run");
         Session session = Session.of(arguments, console);
-        Supplier<KvCalls> kv = session.timedCalls();
+        Client client = session.timedCalls();
         String variable = console.environment().getOrDefault("TMPDIR", "");
         Path folder = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
         try (Batches batches = new Batches(folder, MEMORY_BYTES_MAX)) {
             ImportCommand command = new ImportCommand(
                     console,
-                    session.settings().sizes().sendMax(),
+                    session.settings().channels().sendMax(),
                     dryRun ? puts -> {} : puts -> keep(puts, batches, folder));
             command.check(yaml);
             if (!dryRun) {
-                command.store(batches, kv);
+                command.store(batches, client);
             }
             console.out().println((dryRun ? "checked " : "imported ") + command.count + " keys");
         }
@@ -165,15 +164,15 @@ final class ImportCommand {
         }
     }
 
-    private void store(Batches batches, Supplier<KvCalls> kv) throws IOException {
+    private void store(Batches batches, Client client) throws IOException {
         if (batchCount > 1) {
-            checkLimits(largest, kv);
-            checkLimits(longest, kv);
+            checkLimits(largest, client);
+            checkLimits(longest, client);
         }
         Progress progress = new Progress(console, "import");
         try {
             batches.forEach(puts -> {
-                kv.get().txn(new TxnRequest(List.of(), puts, List.of()));
+                client.txn(new TxnRequest(List.of(), puts, List.of()));
                 stored += puts.size();
                 progress.update(stored, count);
             });
@@ -187,9 +186,9 @@ final class ImportCommand {
     }
 
     /** The server does not publish its limits, but it also applies them to a branch that it does not execute. */
-    private static void checkLimits(Batch batch, Supplier<KvCalls> kv) {
+    private static void checkLimits(Batch batch, Client client) {
         try {
-            kv.get().txn(new TxnRequest(List.of(), List.of(), List.copyOf(batch.puts)));
+            client.txn(new TxnRequest(List.of(), List.of(), List.copyOf(batch.puts)));
         } catch (EtcdException e) {
             boolean limit = e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED;
             String where = limit

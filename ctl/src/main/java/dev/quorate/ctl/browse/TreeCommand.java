@@ -3,7 +3,7 @@ package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -16,7 +16,6 @@ import dev.quorate.ctl.session.Session;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /** {@code tree}: prints keys as a tree of their slash-separated segments. */
 final class TreeCommand {
@@ -76,9 +75,9 @@ final class TreeCommand {
             throw ExitException.badArguments("tree command needs at most one prefix");
         }
         Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
-        Supplier<KvCalls> kv = Session.of(arguments, console).timedCalls();
+        Client client = Session.of(arguments, console).timedCalls();
         Node root = new Node();
-        new Pages(kv, KeyRange.prefix(prefix), true)
+        new Pages(client, KeyRange.prefix(prefix), true)
                 .forEach(
                         new Progress(console, "tree"),
                         each -> root.add(each.key()

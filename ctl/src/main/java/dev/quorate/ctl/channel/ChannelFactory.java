@@ -25,6 +25,11 @@ public record ChannelFactory(
         keepAliveTimeoutNanos = Math.max(keepAliveTimeoutNanos, 1_000_000_000L);
     }
 
+    /** Returns a copy with other certificates. */
+    public ChannelFactory withTls(Certificates other) {
+        return new ChannelFactory(clock, other, keepAliveNanos, keepAliveTimeoutNanos, sendMax, receiveMax);
+    }
+
     /**
      * Returns a channel that has not connected yet.
      *

@@ -1,137 +1,172 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.client.Scheduler;
+import dev.quorate.client.channel.Channel;
 import dev.quorate.ctl.io.Deadline;
-import dev.quorate.ctl.io.Timer;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to a cluster, with a common time limit. Thread-safe.
- *
- * <p>A call goes to one endpoint, and to the next one if that cannot be reached. Calls that change nothing are repeated
- * if an endpoint is unavailable.
+ * Blocking calls to a cluster, with a time limit. A call that fails throws {@link EtcdException}; an interrupt cancels
+ * it. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class Client implements AutoCloseable {
-    private final Channel channel;
-    private final Deadline deadline;
+    private final RemoteServices remote;
+    private final Scheduler scheduler;
+    private final @Nullable Supplier<Deadline> deadlines;
 
-    private Client(Channel channel, Deadline deadline) {
-        this.channel = channel;
-        this.deadline = deadline;
+    private Client(RemoteServices remote, Scheduler scheduler, @Nullable Supplier<Deadline> deadlines) {
+        this.remote = remote;
+        this.scheduler = scheduler;
+        this.deadlines = deadlines;
     }
 
     /**
-     * Creates a client. Connects only if the settings contain a user, to obtain a token.
+     * Creates a client whose calls have no time limit. Connects only if the settings have a user, to log in.
      *
-     * @param settings the settings
-     * @param timer the clock
      * @param warnings receives the reason if no endpoint can be reached
-     * @return a client whose calls have no time limit
-     * @throws IOException if a certificate cannot be read
+     * @throws IOException if an endpoint is malformed or a certificate cannot be read
      * @throws IllegalArgumentException if there is no endpoint
-     * @throws dev.quorate.api.error.EtcdException if the authentication fails
      */
-    public static Client create(ClientSettings settings, Timer timer, Consumer<String> warnings) throws IOException {
-        Channel channel = Channel.create(settings, timer, warnings);
-        channel.authenticate();
-        return new Client(channel, Deadline.none(timer));
+    public static Client create(ClientSettings settings, Consumer<String> warnings) throws IOException {
+        Map<String, Channel> channels = new HashMap<>();
+        for (String endpoint : settings.endpoints()) {
+            channels.put(endpoint, settings.channels().open(endpoint));
+        }
+        Scheduler scheduler = Scheduler.create();
+        Duration loginLimit = Duration.ofNanos(Math.max(0, settings.dialTimeoutNanos()));
+        RemoteServices remote = RemoteServices.create(
+                settings.endpoints(),
+                endpoint -> Objects.requireNonNull(channels.get(endpoint)),
+                new RemoteSettings(
+                        loginLimit, settings.credentials(), true, false, Duration.ZERO, warnings, scheduler));
+        try {
+            await(remote.logIn());
+        } catch (EtcdException e) {
+            remote.close();
+            throw e;
+        }
+        return new Client(remote, scheduler, null);
     }
 
-    /**
-     * Returns a client that shares the connection and has another time limit.
-     *
-     * @param limit the time limit of all its calls together
-     * @return the client
-     */
-    public Client within(Deadline limit) {
-        return new Client(channel, limit);
+    /** Returns a client with the same connections, and one deadline for all of its calls. */
+    public Client within(Deadline deadline) {
+        return withinEach(() -> deadline);
     }
 
-    /**
-     * Returns the time limit.
-     *
-     * @return the deadline of all calls
-     */
-    public Deadline deadline() {
-        return deadline;
+    /** Returns a client with the same connections, and a new deadline for each call. */
+    public Client withinEach(Supplier<Deadline> next) {
+        return new Client(remote, scheduler, next);
     }
 
-    /**
-     * Returns the clock of the client.
-     *
-     * @return the clock
-     */
-    public Timer timer() {
-        return channel.timer();
+    /** Returns the services for a call that starts now. */
+    public RemoteServices services() {
+        return deadlines == null
+                ? remote.withoutTimeLimit()
+                : remote.withTimeLimit(Duration.ofNanos(deadlines.get().remainingNanos()));
     }
 
-    /**
-     * Performs a call that changes nothing, and may thus be repeated.
-     *
-     * @param <A> type of the response
-     * @param path service and method, such as {@code etcdserverpb.KV/Range}
-     * @param request writes the request
-     * @param response decodes the response
-     * @return the response
-     * @throws dev.quorate.api.error.EtcdException if the call fails
-     */
-    public <A> A read(String path, Consumer<ProtoWriter> request, Function<ProtoReader, A> response) {
-        return response.apply(new ProtoReader(channel.call(path, encode(request), true, deadline)));
+    /** Returns the timer of the services. */
+    public Scheduler scheduler() {
+        return scheduler;
     }
 
-    /**
-     * Performs a call that may change something.
-     *
-     * @param <A> type of the response
-     * @param path service and method, such as {@code etcdserverpb.KV/Put}
-     * @param request writes the request
-     * @param response decodes the response
-     * @return the response
-     * @throws dev.quorate.api.error.EtcdException if the call fails. After {@code UNAVAILABLE} and
-     *     {@code DEADLINE_EXCEEDED} it is unknown whether the server has executed the request
-     */
-    public <A> A write(String path, Consumer<ProtoWriter> request, Function<ProtoReader, A> response) {
-        return response.apply(new ProtoReader(channel.call(path, encode(request), false, deadline)));
+    /** Calls the key-value service. */
+    public <A> A kv(Function<Kv, CompletableFuture<A>> call) {
+        return await(call.apply(services().kv()));
     }
 
-    /**
-     * Starts a call with one request and many responses.
-     *
-     * @param path service and method
-     * @param request writes the request
-     * @return the call
-     */
-    public GrpcStream open(String path, Consumer<ProtoWriter> request) {
-        return channel.open(path, encode(request), false, deadline);
+    /** Reads keys. */
+    public RangeResponse range(RangeRequest request) {
+        return await(services().kv().range(request));
     }
 
-    /**
-     * Starts a call with many requests and responses.
-     *
-     * @param path service and method
-     * @param requireLeader whether the server ends the call when it has lost the leader of the cluster
-     * @return the call
-     */
-    public GrpcStream open(String path, boolean requireLeader) {
-        return channel.open(path, null, requireLeader, deadline);
+    /** Performs a transaction. */
+    public TxnResponse txn(TxnRequest request) {
+        return await(services().kv().txn(request));
     }
 
-    private static Bytes encode(Consumer<ProtoWriter> request) {
-        ProtoWriter writer = new ProtoWriter();
-        request.accept(writer);
-        return writer.toBytes();
+    /** Calls the lease service. */
+    public <A> A leases(Function<Leases, CompletableFuture<A>> call) {
+        return await(call.apply(services().leases()));
     }
 
-    /** Closes the connection, for all clients that share it. */
+    /** Calls the service for users and roles. */
+    public <A> A auth(Function<Auth, CompletableFuture<A>> call) {
+        return await(call.apply(services().auth()));
+    }
+
+    /** Calls the membership service. */
+    public <A> A cluster(Function<Cluster, CompletableFuture<A>> call) {
+        return await(call.apply(services().cluster()));
+    }
+
+    /** Calls the maintenance service. */
+    public <A> A maintenance(Function<Maintenance, CompletableFuture<A>> call) {
+        return await(call.apply(services().maintenance()));
+    }
+
+    /** Waits for the next chunk of a download. Closes the client at the deadline, which a download does not know. */
+    public <A> @Nullable A read(Supplier<@Nullable A> next) {
+        if (deadlines == null) {
+            return next.get();
+        }
+        Deadline deadline = deadlines.get();
+        Future<?> timer = scheduler.schedule(remote::close, deadline.remainingNanos());
+        try {
+            return next.get();
+        } catch (EtcdException e) {
+            throw deadline.hasPassed() ? EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception() : e;
+        } finally {
+            timer.cancel(false);
+        }
+    }
+
+    /** Waits for the result of a call. If the call is canceled, it fails as {@code CONTEXT_CANCELED}. */
+    public static <A> A await(Future<A> call) {
+        try {
+            return call.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (CancellationException e) {
+            throw EtcdError.CONTEXT_CANCELED.exception();
+        } catch (InterruptedException e) {
+            call.cancel(false);
+            Thread.currentThread().interrupt();
+            throw EtcdError.CONTEXT_CANCELED.exception();
+        }
+    }
+
+    /** Closes the connections, for all clients that share them. */
     @Override
     public void close() {
-        channel.close();
+        remote.close();
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.client;
 
 import dev.quorate.connect.HttpCaller;
+import dev.quorate.ctl.channel.Certificates;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ public final class MetricsPage {
      * @return its value
      * @throws IOException if the page cannot be read or does not have the metric
      */
-    public static double read(String endpoint, ClientSettings.Certificates tls, String name) throws IOException {
+    public static double read(String endpoint, Certificates tls, String name) throws IOException {
         String url = (endpoint.startsWith("http") ? "" : tls.isConfigured() ? "https://" : "http://") + endpoint;
         SSLContext context = url.startsWith("https") ? tls.context() : null;
         try (HttpCaller http = new HttpCaller(context == null ? null : () -> context, null)) {

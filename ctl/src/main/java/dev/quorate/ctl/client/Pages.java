@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
-import dev.quorate.api.message.KvMessages;
-import dev.quorate.api.message.ResponseMessages;
+import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -16,7 +13,6 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -31,26 +27,26 @@ public final class Pages {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long PAGE_KEYS_MAX = 1000;
 
-    private final Supplier<KvCalls> kv;
+    private final Client client;
     private final boolean keysOnly;
     private final long revision;
     private final long total;
     private KeyRange rest;
     private long pageKeys = 1;
     private boolean streaming = true;
-    private @Nullable GrpcStream stream;
+    private @Nullable RangeStream stream;
 
     /**
      * Selects the current revision.
      *
-     * @param kv provides the client and the time limit for the next response
+     * @param client client whose time limit applies to each response
      * @param range keys to read; not a single key
      * @param keysOnly whether to omit the values
      */
-    public Pages(Supplier<KvCalls> kv, KeyRange range, boolean keysOnly) {
+    public Pages(Client client, KeyRange range, boolean keysOnly) {
         RangeResponse counted =
-                kv.get().range(RangeRequest.builder(range).countOnly(true).build());
-        this.kv = kv;
+                client.range(RangeRequest.builder(range).countOnly(true).build());
+        this.client = client;
         this.keysOnly = keysOnly;
         this.revision = counted.header().revision();
         this.total = counted.count();
@@ -97,20 +93,13 @@ public final class Pages {
 
     /** Returns no keys if the stream fails. A page then changes the endpoint or the token, or reports the error. */
     private KeyValues nextChunk() {
-        Client client = kv.get().client();
-        GrpcStream used = stream;
         try {
-            if (used == null) {
-                used = client.open("etcdserverpb.KV/RangeStream", out -> KvMessages.write(out, request(0)));
-                stream = used;
+            if (stream == null) {
+                stream = client.kv(kv -> kv.rangeStream(request(0)));
             }
-            Bytes message = used.receive(client.deadline());
-            if (message != null) {
-                KeyValues chunk =
-                        ResponseMessages.chunk(new ProtoReader(message)).kvs();
-                if (!chunk.isEmpty()) {
-                    return chunk;
-                }
+            RangeResponse chunk = client.read(stream::next);
+            if (chunk != null && !chunk.kvs().isEmpty()) {
+                return chunk.kvs();
             }
             streaming = false;
         } catch (EtcdException e) {
@@ -119,17 +108,17 @@ public final class Pages {
             }
             streaming = e.code() != StatusCode.UNIMPLEMENTED && e.code() != StatusCode.RESOURCE_EXHAUSTED;
         }
-        if (used != null) {
-            used.cancel();
+        if (stream != null) {
+            stream.close();
+            stream = null;
         }
-        stream = null;
         return KeyValues.EMPTY;
     }
 
     private KeyValues nextPage() {
         while (true) {
             try {
-                KeyValues page = kv.get().range(request(pageKeys)).kvs();
+                KeyValues page = client.range(request(pageKeys)).kvs();
                 long fitting =
                         PAGE_BYTES * page.size() / Math.max(1, page.packed().length());
                 pageKeys = Math.max(1, Math.min(fitting, Math.min(2 * pageKeys, PAGE_KEYS_MAX)));

@@ -1,108 +1,54 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.client;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
-import dev.quorate.api.message.WatchMessages;
-import dev.quorate.api.model.Event;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.WatchCreateRequest;
-import dev.quorate.api.model.WatchProgressRequest;
-import dev.quorate.api.model.WatchRequest;
 import dev.quorate.api.model.WatchResponse;
-import dev.quorate.ctl.io.Deadline;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Watch that survives the loss of its connection: it continues with the revision after the last event.
- *
- * <p>One thread receives; any thread may request progress or close.
- */
+/** One watcher, whose responses a thread waits for. Any thread may request progress. */
 @API(status = API.Status.INTERNAL)
 public final class Watcher implements AutoCloseable {
-    private static final long RETRY_NANOS = 100_000_000;
+    private final Semaphore available = new Semaphore(0);
+    private final WatchStream stream;
 
-    private final Client client;
-    private final boolean requireLeader;
-    private WatchCreateRequest request;
-    private volatile @Nullable GrpcStream stream;
-    private volatile boolean closed;
-
-    /**
-     * Creates a watch. Nothing is sent before the first call of {@link #next()}.
-     *
-     * @param client the client
-     * @param request the keys and options
-     * @param requireLeader whether the watch ends when the server has lost the leader of the cluster
-     */
-    public Watcher(Client client, WatchCreateRequest request, boolean requireLeader) {
-        this.client = client;
-        this.request = request;
-        this.requireLeader = requireLeader;
+    /** Starts to watch. */
+    public Watcher(Services services, WatchCreateRequest request) {
+        stream = services.watches().open(available::release);
+        stream.create(request);
     }
 
     /**
-     * Waits for events.
+     * Waits for events, a progress notification, or the response that ends the watch.
      *
-     * @return events, a progress notification, or the response that ends the watch
-     * @throws EtcdException if the server refuses the watch, or with {@code CANCELED} after {@link #close}
+     * @throws EtcdException with {@code CANCELED} if the thread is interrupted or the client is closed
      */
     public WatchResponse next() {
-        return next(client.deadline());
+        return next(Long.MAX_VALUE);
     }
 
-    /** Waits for events as {@link #next()}, with a time limit for this response alone. */
-    public WatchResponse next(Deadline deadline) {
-        while (true) {
-            try {
-                GrpcStream used = stream;
-                if (used == null) {
-                    used = client.within(deadline).open("etcdserverpb.Watch/Watch", requireLeader);
-                    stream = used;
-                    if (closed) { // close() may have run before the stream was set
-                        used.cancel();
-                        throw EtcdError.CONTEXT_CANCELED.exception();
-                    }
-                    used.send(encode(request), false);
-                }
-                Bytes message = used.receive(deadline);
-                if (message == null) {
-                    throw new EtcdException(StatusCode.UNAVAILABLE, "the server has ended the stream");
-                }
-                WatchResponse response = WatchMessages.response(new ProtoReader(message));
-                advance(response);
-                if (!response.created() || response.canceled()) {
-                    return response;
-                }
-            } catch (EtcdException e) {
-                boolean unavailable = e.code() == StatusCode.UNAVAILABLE || e.code() == StatusCode.INTERNAL;
-                if (closed || !unavailable || e.is(EtcdError.NO_LEADER)) {
-                    throw e;
-                }
-                stream = null;
-                pause();
-            }
-        }
-    }
-
-    /** Records the revision at which to resume after the loss of the connection. */
-    private void advance(WatchResponse response) {
-        int count = response.events().size();
-        if (count > 0) {
-            Event last = response.events().get(count - 1);
-            request = request.from(last.kv().modRevision() + 1);
-        } else if (request.startRevision() == 0 && response.created()) {
-            request = request.from(response.header().revision() + 1);
-        }
-    }
-
-    private void pause() {
+    /** Waits as {@link #next()}, and fails with {@code DEADLINE_EXCEEDED} after a time without any response. */
+    public WatchResponse next(long silenceNanos) {
         try {
-            client.timer().pause(RETRY_NANOS);
+            do {
+                if (Thread.interrupted()) { // a busy watcher never waits
+                    throw new InterruptedException();
+                }
+                available.drainPermits();
+                for (WatchResponse response = stream.poll(); response != null; response = stream.poll()) {
+                    if (response.cancelReason().equals(EtcdError.CONTEXT_CANCELED.text())) {
+                        throw EtcdError.CONTEXT_CANCELED.exception();
+                    } else if (!response.created() || response.canceled()) {
+                        return response;
+                    }
+                }
+            } while (available.tryAcquire(silenceNanos, TimeUnit.NANOSECONDS));
+            throw EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw EtcdError.CONTEXT_CANCELED.exception();
@@ -111,24 +57,11 @@ public final class Watcher implements AutoCloseable {
 
     /** Asks the server for its current revision, which it sends once all earlier events have been sent. */
     public void requestProgress() {
-        GrpcStream used = stream;
-        if (used != null) {
-            used.send(encode(new WatchProgressRequest()), false);
-        }
-    }
-
-    private static Bytes encode(WatchRequest request) {
-        ProtoWriter writer = new ProtoWriter();
-        WatchMessages.write(writer, request);
-        return writer.toBytes();
+        stream.requestProgress();
     }
 
     @Override
     public void close() {
-        closed = true;
-        GrpcStream used = stream;
-        if (used != null) {
-            used.cancel();
-        }
+        stream.close();
     }
 }

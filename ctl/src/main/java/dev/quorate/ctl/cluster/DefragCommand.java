@@ -3,10 +3,10 @@ package dev.quorate.ctl.cluster;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -44,8 +44,8 @@ final class DefragCommand {
         boolean failed = false;
         for (String endpoint : Endpoints.of(session, arguments)) {
             long start = console.timer().monotonicNanos();
-            try (Client client = session.client(session.settings().withEndpoint(endpoint))) {
-                new MaintenanceCalls(client.within(session.commandDeadline())).defragment();
+            try (Client client = session.client(endpoint)) {
+                client.within(session.commandDeadline()).maintenance(Maintenance::defragment);
                 console.out()
                         .println("Finished defragmenting etcd member[" + endpoint + "]. took "
                                 + DurationText.format(console.timer().monotonicNanos() - start))

@@ -2,7 +2,6 @@
 package dev.quorate.ctl.cluster;
 
 import dev.quorate.api.model.DowngradeAction;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -45,6 +44,6 @@ final class DowngradeCommands {
         String step = action.name().toLowerCase(java.util.Locale.ROOT);
         session.display()
                 .show(EndpointReports.downgrade(
-                        step, new MaintenanceCalls(session.timedClient()).downgrade(action, version)));
+                        step, session.timedClient().maintenance(member -> member.downgrade(action, version))));
     }
 }

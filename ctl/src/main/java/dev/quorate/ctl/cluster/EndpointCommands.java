@@ -4,6 +4,7 @@ package dev.quorate.ctl.cluster;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmResponse;
 import dev.quorate.api.model.AlarmType;
@@ -11,8 +12,6 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -30,7 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code endpoint}: health, status and hash of each endpoint. */
@@ -95,7 +94,7 @@ final class EndpointCommands {
     private static Health check(Session session, String endpoint, Console console) {
         Client client;
         try {
-            client = session.client(session.settings().withEndpoint(endpoint));
+            client = session.client(endpoint);
         } catch (ExitException e) {
             return new Health(endpoint, false, "", e.text());
         }
@@ -103,7 +102,7 @@ final class EndpointCommands {
         Client limited = client.within(session.commandDeadline());
         String problem = "";
         try {
-            new KvCalls(limited).range(RangeRequest.of(Bytes.utf8("health")));
+            limited.range(RangeRequest.of(Bytes.utf8("health")));
         } catch (EtcdException e) {
             // A refused permission has passed through consensus, too.
             problem = e.is(EtcdError.PERMISSION_DENIED) ? "" : ErrorText.of(e);
@@ -119,7 +118,7 @@ final class EndpointCommands {
     private static String alarms(Client client) {
         AlarmResponse response;
         try {
-            response = new MaintenanceCalls(client).alarms();
+            response = AlarmCommands.active(client);
         } catch (EtcdException e) {
             return "Unable to fetch the alarm list";
         }
@@ -135,10 +134,12 @@ final class EndpointCommands {
         Session session = Session.of(arguments, console);
         List<Status> list = new ArrayList<>();
         @Nullable
-        EtcdException failure = each(session, arguments, console, "status", endpoint -> {
-            Status status = new Status(endpoint.name(), endpoint.calls().status());
-            list.add(status);
-        });
+        EtcdException failure = each(
+                session,
+                arguments,
+                console,
+                "status",
+                (endpoint, client) -> list.add(new Status(endpoint, client.maintenance(Maintenance::status))));
         session.display().show(EndpointReports.status(list));
         if (failure != null) {
             throw new ExitException(ExitException.FAILED, "");
@@ -150,25 +151,26 @@ final class EndpointCommands {
         Session session = Session.of(arguments, console);
         List<HashKv> list = new ArrayList<>();
         @Nullable
-        EtcdException failure = each(session, arguments, console, "hash", endpoint -> {
-            HashKv hash = new HashKv(endpoint.name(), endpoint.calls().hashKv(revision));
-            list.add(hash);
-        });
+        EtcdException failure = each(
+                session,
+                arguments,
+                console,
+                "hash",
+                (endpoint, client) ->
+                        list.add(new HashKv(endpoint, client.maintenance(member -> member.hashKv(revision)))));
         session.display().show(EndpointReports.hashKv(list));
         if (failure != null) {
             throw failure;
         }
     }
 
-    private record Target(String name, MaintenanceCalls calls) {}
-
     /** Calls each endpoint, one after the other. Returns the last failure, if there is one. */
     private static @Nullable EtcdException each(
-            Session session, Arguments arguments, Console console, String what, Consumer<Target> call) {
+            Session session, Arguments arguments, Console console, String what, BiConsumer<String, Client> call) {
         EtcdException failure = null;
         for (String endpoint : Endpoints.of(session, arguments)) {
-            try (Client client = session.client(session.settings().withEndpoint(endpoint))) {
-                call.accept(new Target(endpoint, new MaintenanceCalls(client.within(session.commandDeadline()))));
+            try (Client client = session.client(endpoint)) {
+                call.accept(endpoint, client.within(session.commandDeadline()));
             } catch (EtcdException e) {
                 failure = e;
                 console.err()

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.cluster;
 
+import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.MemberAddResponse;
 import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.ctl.client.ClusterCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
@@ -22,6 +22,7 @@ import dev.quorate.ctl.text.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** {@code member}: lists and changes the members of a cluster. */
@@ -38,13 +39,13 @@ final class MemberCommands {
                                 .runs(MemberCommands::add),
                         new Command("remove <member id>", "Removes a member")
                                 .runs((arguments, console) ->
-                                        change(arguments, console, "removed from", ClusterCalls::remove)),
+                                        change(arguments, console, "removed from", Cluster::memberRemove)),
                         new Command("update <member id>", "Changes the peer URLs of a member")
                                 .flags(PEER_URLS)
                                 .runs(MemberCommands::update),
                         new Command("promote <member id>", "Makes a learner a voter")
                                 .runs((arguments, console) ->
-                                        change(arguments, console, "promoted in", ClusterCalls::promote)),
+                                        change(arguments, console, "promoted in", Cluster::memberPromote)),
                         new Command("list", "Lists the members")
                                 .description(
                                         "Lists the members. The simple format has the columns ID, status, name, peer"
@@ -56,7 +57,8 @@ final class MemberCommands {
     private static void list(Arguments arguments, Console console) {
         boolean linearizable = !Consistency.isSerializable(arguments);
         Session session = Session.of(arguments, console);
-        session.display().show(MemberReports.list(new ClusterCalls(session.timedClient()).list(linearizable)));
+        session.display()
+                .show(MemberReports.list(session.timedClient().cluster(cluster -> cluster.memberList(linearizable))));
     }
 
     private static void add(Arguments arguments, Console console) {
@@ -74,7 +76,8 @@ final class MemberCommands {
         }
         List<String> urls = peerUrls(arguments);
         Session session = Session.of(arguments, console);
-        MemberAddResponse response = new ClusterCalls(session.timedClient()).add(urls, arguments.bool("learner"));
+        boolean learner = arguments.bool("learner");
+        MemberAddResponse response = session.timedClient().cluster(cluster -> cluster.memberAdd(urls, learner));
         session.display().show(MemberReports.added(response));
         if (session.display().format() == Format.SIMPLE) {
             printSettings(arguments, response, console.out());
@@ -120,17 +123,17 @@ final class MemberCommands {
     private static void update(Arguments arguments, Console console) {
         id(arguments);
         List<String> urls = peerUrls(arguments);
-        change(arguments, console, "updated in", (calls, id) -> calls.update(id, urls));
+        change(arguments, console, "updated in", (cluster, id) -> cluster.memberUpdate(id, urls));
     }
 
     private static void change(
             Arguments arguments,
             Console console,
             String change,
-            BiFunction<ClusterCalls, Long, MemberListResponse> call) {
+            BiFunction<Cluster, Long, CompletableFuture<MemberListResponse>> call) {
         long id = id(arguments);
         Session session = Session.of(arguments, console);
-        MemberListResponse response = call.apply(new ClusterCalls(session.timedClient()), id);
+        MemberListResponse response = session.timedClient().cluster(cluster -> call.apply(cluster, id));
         session.display().show(MemberReports.changed(id, change, response));
     }
 }

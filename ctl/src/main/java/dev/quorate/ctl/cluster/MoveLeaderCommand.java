@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.cluster;
 
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;
@@ -36,11 +36,11 @@ final class MoveLeaderCommand {
         Session session = Session.of(arguments, console);
         Deadline deadline = session.commandDeadline();
         for (String endpoint : session.endpoints()) {
-            try (Client client = session.client(session.settings().withEndpoint(endpoint))) {
-                MaintenanceCalls calls = new MaintenanceCalls(client.within(deadline));
-                StatusResponse status = calls.status();
+            try (Client client = session.client(endpoint).within(deadline)) {
+
+                StatusResponse status = client.maintenance(Maintenance::status);
                 if (status.leader() == status.header().memberId()) {
-                    calls.moveLeader(target);
+                    client.maintenance(member -> member.moveLeader(target));
                     session.display().show(EndpointReports.leaderMoved(status.leader(), target));
                     return;
                 }

@@ -2,14 +2,12 @@
 package dev.quorate.ctl.cluster;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.message.MaintenanceMessages;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.GrpcStream;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
@@ -80,7 +78,7 @@ public final class SnapshotSave {
         Path part = Path.of(arguments.text(0) + ".part");
         String version;
         try (Client client = session.hasCommandTimeout() ? session.timedClient() : session.client()) {
-            version = download(new MaintenanceCalls(client), part, new Progress(console, "snapshot"));
+            version = download(client, part, new Progress(console, "snapshot"));
             DurableFiles.replace(part, file);
         } catch (EtcdException e) {
             throw failed(ErrorText.of(e));
@@ -110,8 +108,8 @@ public final class SnapshotSave {
     }
 
     /** Returns the storage version of the snapshot. The last 32 bytes are the hash of all bytes before them. */
-    private static String download(MaintenanceCalls calls, Path part, Progress progress) throws IOException {
-        GrpcStream stream = calls.snapshot();
+    private static String download(Client client, Path part, Progress progress) throws IOException {
+        SnapshotStream stream = client.maintenance(Maintenance::snapshot); // ends with the client
         String version = "";
         MessageDigest digest = sha256();
         byte[] tail = new byte[0];
@@ -120,10 +118,7 @@ public final class SnapshotSave {
         Files.deleteIfExists(part); // a file that exists would keep its permissions
         try (FileChannel target =
                 DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            for (Bytes next = stream.receive(calls.client().deadline());
-                    next != null;
-                    next = stream.receive(calls.client().deadline())) {
-                SnapshotResponse chunk = MaintenanceMessages.snapshotResponse(new ProtoReader(next));
+            for (SnapshotResponse chunk = client.read(stream::next); chunk != null; chunk = client.read(stream::next)) {
                 version = chunk.version().isEmpty() ? version : chunk.version();
                 size += chunk.blob().length();
                 progress.update(size, size + chunk.remainingBytes());

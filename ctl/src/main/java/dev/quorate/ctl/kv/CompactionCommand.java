@@ -3,7 +3,6 @@ package dev.quorate.ctl.kv;
 
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -33,7 +32,8 @@ final class CompactionCommand {
             throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
         Session session = Session.of(arguments, console);
-        new KvCalls(session.timedClient()).compact(new CompactionRequest(revision, arguments.bool("physical")));
+        CompactionRequest request = new CompactionRequest(revision, arguments.bool("physical"));
+        session.timedClient().kv(kv -> kv.compact(request));
         console.out().println("compacted revision " + revision);
     }
 }

@@ -2,7 +2,7 @@
 package dev.quorate.ctl.kv;
 
 import dev.quorate.api.model.DeleteRangeRequest;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -31,7 +31,8 @@ final class DeleteCommand {
     private static void run(Arguments arguments, Console console) {
         DeleteRangeRequest request = request(arguments, console);
         Session session = Session.of(arguments, console);
-        session.display().show(KvReports.of(new KvCalls(session.timedClient()).delete(request)));
+        DeleteRangeResponse response = session.timedClient().kv(kv -> kv.deleteRange(request));
+        session.display().show(KvReports.of(response));
     }
 
     static DeleteRangeRequest request(Arguments arguments, Console console) {

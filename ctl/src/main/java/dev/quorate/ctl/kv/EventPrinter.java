@@ -36,9 +36,11 @@ record EventPrinter(Console console, Display display, List<Bytes> program) {
             try {
                 response = watcher.next();
             } catch (EtcdException e) {
-                console.err()
-                        .println("watch was canceled (" + ErrorText.of(e) + ")")
-                        .flush();
+                if (Thread.currentThread().isInterrupted()) { // otherwise the command has ended and closed the client
+                    console.err()
+                            .println("watch was canceled (" + ErrorText.of(e) + ")")
+                            .flush();
+                }
                 return;
             }
             if (response.canceled()) {

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.kv;
 
+import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -46,8 +49,8 @@ final class GetCommand {
     private static void run(Arguments arguments, Console console) {
         RangeRequest request = request(arguments);
         Session session = Session.of(arguments, console);
-        KvCalls kv = new KvCalls(session.timedClient());
-        RangeResponse response = arguments.bool("stream") ? kv.rangeStream(request) : kv.range(request);
+        Client client = session.timedClient();
+        RangeResponse response = arguments.bool("stream") ? joinChunks(client, request) : client.range(request);
         if (arguments.bool("count-only") && session.display().format() != Format.FIELDS) {
             throw ExitException.badArguments("--count-only is only for `--write-out=fields`");
         }
@@ -56,6 +59,19 @@ final class GetCommand {
             throw ExitException.badArguments("print-value-only is only for `--write-out=simple`");
         }
         session.display().show(KvReports.of(response), valuesOnly);
+    }
+
+    private static RangeResponse joinChunks(Client client, RangeRequest request) {
+        RangeStream stream = client.kv(kv -> kv.rangeStream(request));
+        RangeResponse last = new RangeResponse(new ResponseHeader(0, 0, 0, 0), KeyValues.EMPTY, false, 0);
+        KeyValues.Builder kvs = new KeyValues.Builder();
+        for (RangeResponse chunk = client.read(stream::next); chunk != null; chunk = client.read(stream::next)) {
+            for (int i = 0; i < chunk.kvs().size(); i++) {
+                kvs.add(chunk.kvs().encoded(i));
+            }
+            last = chunk;
+        }
+        return new RangeResponse(last.header(), kvs.build(), last.more(), last.count());
     }
 
     static RangeRequest request(Arguments arguments) {

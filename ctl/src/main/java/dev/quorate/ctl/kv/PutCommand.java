@@ -3,7 +3,7 @@ package dev.quorate.ctl.kv;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.api.model.PutResponse;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -42,7 +42,8 @@ final class PutCommand {
     private static void run(Arguments arguments, Console console) throws IOException {
         PutRequest request = request(arguments, console);
         Session session = Session.of(arguments, console);
-        session.display().show(KvReports.of(new KvCalls(session.timedClient()).put(request)));
+        PutResponse response = session.timedClient().kv(kv -> kv.put(request));
+        session.display().show(KvReports.of(response));
     }
 
     static PutRequest request(Arguments arguments, Console console) throws IOException {

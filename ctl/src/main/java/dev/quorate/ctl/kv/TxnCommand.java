@@ -6,7 +6,6 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -52,7 +51,7 @@ final class TxnCommand {
             throw ExitException.badArguments("txn command does not accept argument");
         }
         Session session = Session.of(arguments, console);
-        Client client = session.client();
+        Client client = session.timedCalls(); // the time for the input does not count
         boolean prompts = arguments.bool("interactive");
         List<Compare> compares = new ArrayList<>();
         for (String line : part(console, prompts ? "compares:" : "")) {
@@ -60,8 +59,8 @@ final class TxnCommand {
         }
         List<RequestOp> success = requests(console, prompts ? "success requests (get, put, del):" : "");
         List<RequestOp> failure = requests(console, prompts ? "failure requests (get, put, del):" : "");
-        KvCalls kv = new KvCalls(client.within(session.commandDeadline())); // excludes the time for the input
-        session.display().show(KvReports.of(kv.txn(new TxnRequest(compares, success, failure))));
+
+        session.display().show(KvReports.of(client.txn(new TxnRequest(compares, success, failure))));
     }
 
     /** Reads lines up to an empty one. */

@@ -63,8 +63,7 @@ final class WatchCommand {
         Target target = target(arguments, console);
         Session session = Session.of(arguments, console);
         WatchCreateRequest request = request(target.range(), arguments);
-        new EventPrinter(console, session.display(), target.program())
-                .print(new Watcher(session.client(), request, true));
+        new EventPrinter(console, session.display(), target.program()).print(watch(session.client(), request));
         if (!Thread.currentThread().isInterrupted()) { // by Ctrl-C in the shell
             throw new ExitException(ExitException.INTERRUPTED, "watch is canceled by the server");
         }
@@ -121,6 +120,11 @@ final class WatchCommand {
                 false);
     }
 
+    /** As in etcdctl, the watch ends if no endpoint has a leader. */
+    private static Watcher watch(Client client, WatchCreateRequest request) {
+        return new Watcher(client.services().failingWithoutLeader(), request);
+    }
+
     private static void runInteractively(Arguments arguments, Console console) {
         Session session = Session.of(arguments, console);
         Client client = session.client();
@@ -166,7 +170,7 @@ final class WatchCommand {
         } catch (UsageException e) {
             throw ExitException.badArguments(FailureText.of(e));
         }
-        Watcher watcher = new Watcher(client, request, true);
+        Watcher watcher = watch(client, request);
         watchers.add(watcher);
         EventPrinter printer = new EventPrinter(console, session.display(), target.program());
         Thread thread = new Thread(() -> printer.print(watcher), "watch-" + watchers.size());

@@ -3,10 +3,16 @@ package dev.quorate.ctl.lease;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.model.LeaseLeasesResponse;
+import dev.quorate.api.model.LeaseRevokeResponse;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.client.LeaseKeeper;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.LeaseCalls;
-import dev.quorate.ctl.client.Renewals;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -17,12 +23,17 @@ import dev.quorate.ctl.print.LeaseReports;
 import dev.quorate.ctl.session.Ids;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Numbers;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
 /** The commands for leases. */
 @API(status = API.Status.INTERNAL)
 public final class LeaseCommands {
+    private static final int UNPRINTED_MAX = 16;
+
     private LeaseCommands() {}
 
     /**
@@ -64,9 +75,10 @@ public final class LeaseCommands {
             throw ExitException.badArguments("bad TTL (" + e.getMessage() + ")");
         }
         Session session = Session.of(arguments, console);
-        LeaseCalls leases = new LeaseCalls(session.timedClient());
+        Client client = session.timedClient();
         try {
-            session.display().show(LeaseReports.of(leases.grant(ttl)));
+            LeaseGrantResponse response = client.leases(leases -> leases.grant(new LeaseGrantRequest(ttl, 0)));
+            session.display().show(LeaseReports.of(response));
         } catch (EtcdException e) {
             throw new ExitException(ExitException.FAILED, "failed to grant lease (" + ErrorText.of(e) + ")");
         }
@@ -75,9 +87,10 @@ public final class LeaseCommands {
     private static void revoke(Arguments arguments, Console console) {
         long id = id(arguments, "lease revoke command needs 1 argument");
         Session session = Session.of(arguments, console);
-        LeaseCalls leases = new LeaseCalls(session.timedClient());
+        Client client = session.timedClient();
         try {
-            session.display().show(LeaseReports.of(id, leases.revoke(id)));
+            LeaseRevokeResponse response = client.leases(leases -> leases.revoke(id));
+            session.display().show(LeaseReports.of(id, response));
         } catch (EtcdException e) {
             throw new ExitException(ExitException.FAILED, "failed to revoke lease (" + ErrorText.of(e) + ")");
         }
@@ -86,10 +99,11 @@ public final class LeaseCommands {
     private static void timeToLive(Arguments arguments, Console console) {
         long id = id(arguments, "lease timetolive command needs lease ID as argument");
         Session session = Session.of(arguments, console);
-        LeaseCalls leases = new LeaseCalls(session.timedClient());
+        Client client = session.timedClient();
         boolean keys = arguments.bool("keys");
         try {
-            session.display().show(LeaseReports.of(leases.timeToLive(id, keys), keys));
+            LeaseTimeToLiveResponse response = client.leases(leases -> leases.timeToLive(id, keys));
+            session.display().show(LeaseReports.of(response, keys));
         } catch (EtcdException e) {
             throw failed(e);
         }
@@ -97,9 +111,10 @@ public final class LeaseCommands {
 
     private static void list(Arguments arguments, Console console) {
         Session session = Session.of(arguments, console);
-        LeaseCalls leases = new LeaseCalls(session.timedClient());
+        Client client = session.timedClient();
         try {
-            session.display().show(LeaseReports.of(leases.leases()));
+            LeaseLeasesResponse response = client.leases(Leases::leases);
+            session.display().show(LeaseReports.of(response));
         } catch (EtcdException e) {
             throw failed(e);
         }
@@ -108,22 +123,16 @@ public final class LeaseCommands {
     private static void keepAlive(Arguments arguments, Console console) {
         long id = id(arguments, "lease keep-alive command needs lease ID as argument");
         Session session = Session.of(arguments, console);
-        boolean once = arguments.bool("once");
-        Renewals renewals = new LeaseCalls(once ? session.timedClient() : session.client()).renew(id);
         try {
-            LeaseKeepAliveResponse first = renewals.next();
-            if (once) {
-                if (first.ttlSeconds() <= 0) {
+            if (arguments.bool("once")) {
+                LeaseKeepAliveResponse response = session.timedClient().leases(leases -> leases.keepAlive(id));
+                if (response.ttlSeconds() <= 0) {
                     throw EtcdError.LEASE_NOT_FOUND.exception();
                 }
-                session.display().show(LeaseReports.of(first));
+                session.display().show(LeaseReports.of(response));
                 return;
             }
-            @Nullable LeaseKeepAliveResponse response = first.ttlSeconds() > 0 ? first : null;
-            while (response != null) {
-                session.display().show(LeaseReports.of(response));
-                response = renewals.after(response);
-            }
+            printRenewals(session, id);
         } catch (EtcdException e) {
             throw failed(e);
         } catch (InterruptedException e) {
@@ -132,6 +141,27 @@ public final class LeaseCommands {
         }
         if (session.display().format() == Format.SIMPLE) {
             console.out().println("lease " + Numbers.hex16(id) + " expired or revoked.");
+        }
+    }
+
+    /** Returns when the lease is lost. The renewals go on while the output blocks; some are not printed then. */
+    private static void printRenewals(Session session, long id) throws InterruptedException {
+        Client client = session.client();
+        BlockingQueue<Optional<LeaseKeepAliveResponse>> renewals = new LinkedBlockingQueue<>();
+        Consumer<LeaseKeepAliveResponse> report = response -> {
+            if (renewals.size() < UNPRINTED_MAX) {
+                renewals.add(Optional.of(response));
+            }
+        };
+        try (LeaseKeeper keeper = client.leases(leases -> LeaseKeeper.keep(leases, id, client.scheduler(), report))) {
+            keeper.lost().thenRun(() -> renewals.add(Optional.empty()));
+            for (var next = renewals.take(); next.isPresent(); next = renewals.take()) {
+                session.display().show(LeaseReports.of(next.get()));
+            }
+        } catch (EtcdException e) {
+            if (!e.is(EtcdError.LEASE_NOT_FOUND)) {
+                throw e;
+            }
         }
     }
 

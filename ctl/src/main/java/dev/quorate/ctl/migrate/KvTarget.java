@@ -17,8 +17,8 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Progress;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 final class KvTarget implements LiveTarget {
     static final Bytes POSITION = Bytes.utf8("quorate.migrate-v2");
 
-    private final Supplier<KvCalls> kv;
+    private final Client client;
     private final Console console;
     private final Bytes prefix;
     private final Bytes jobKey;
@@ -71,8 +70,8 @@ final class KvTarget implements LiveTarget {
     private record Written(long revision, long lease) {}
 
     /** Creates a target, which needs a call of {@link #load}. */
-    KvTarget(Supplier<KvCalls> kv, Console console, Bytes prefix) {
-        this.kv = kv;
+    KvTarget(Client client, Console console, Bytes prefix) {
+        this.client = client;
         this.console = console;
         this.prefix = prefix;
         this.jobKey = POSITION.concat(prefix);
@@ -85,7 +84,7 @@ final class KvTarget implements LiveTarget {
      * @throws IllegalArgumentException if a key with the prefix is not as this job has left it
      */
     void load() {
-        RangeResponse response = kv.get().range(RangeRequest.of(KeyRange.prefix(POSITION)));
+        RangeResponse response = client.range(RangeRequest.of(KeyRange.prefix(POSITION)));
         Map<Bytes, KeyValue> progress = new TreeMap<>();
         response.kvs().forEach(each -> progress.put(each.key(), each));
         KeyValue number = progress.get(POSITION);
@@ -160,8 +159,7 @@ final class KvTarget implements LiveTarget {
 
     private List<KeyValue> positionAt(long revision) {
         try {
-            return kv.get()
-                    .range(RangeRequest.builder(KeyRange.single(POSITION))
+            return client.range(RangeRequest.builder(KeyRange.single(POSITION))
                             .revision(revision)
                             .build())
                     .kvs();
@@ -189,7 +187,7 @@ final class KvTarget implements LiveTarget {
 
     /** Reads the keys with the prefix and their values. A read of only keys would not show their leases. */
     private void read(Consumer<KeyValue> consumer) {
-        new Pages(kv, KeyRange.prefix(prefix), false).forEach(new Progress(console, "read"), consumer);
+        new Pages(client, KeyRange.prefix(prefix), false).forEach(new Progress(console, "read"), consumer);
     }
 
     @Override
@@ -236,7 +234,7 @@ final class KvTarget implements LiveTarget {
 
     @Override
     public void put(List<Put> puts, long index) {
-        commit(operations(puts, leases.grant(kv.get().client(), puts)), index);
+        commit(operations(puts, leases.grant(client, puts)), index);
     }
 
     private static List<RequestOp> operations(List<Put> puts, long[] leaseIds) {
@@ -306,7 +304,7 @@ final class KvTarget implements LiveTarget {
 
     private TxnResponse send(TxnRequest request) {
         try {
-            return kv.get().txn(request);
+            return client.txn(request);
         } catch (EtcdException e) {
             boolean tooLarge = e.is(EtcdError.REQUEST_TOO_LARGE)
                     || (e.code() == StatusCode.RESOURCE_EXHAUSTED && !e.is(EtcdError.NO_SPACE));

@@ -3,7 +3,7 @@ package dev.quorate.ctl.migrate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** {@code migrate --from}: copies a running server with the v2 API to the cluster at {@code --endpoints}. */
@@ -92,12 +91,8 @@ public final class LiveMigration {
     }
 
     /** Calls have a time limit only on request, since the default is too short for a large transaction. */
-    private static Supplier<KvCalls> calls(Session session) {
-        if (session.hasCommandTimeout()) {
-            return session.timedCalls();
-        }
-        KvCalls calls = new KvCalls(session.client());
-        return () -> calls;
+    private static Client calls(Session session) {
+        return session.hasCommandTimeout() ? session.timedCalls() : session.client();
     }
 
     private static LiveReport perform(LiveCopy copy, boolean dry, Console console) {

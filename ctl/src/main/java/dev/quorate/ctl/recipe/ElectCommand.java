@@ -1,21 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.recipe;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.LeaderResponse;
+import dev.quorate.api.model.RangeResponse;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
+import dev.quorate.ctl.print.Display;
 import dev.quorate.ctl.print.KvReports;
 import dev.quorate.ctl.session.Session;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** {@code elect}: takes part in an election, or prints its leaders. */
 final class ElectCommand {
     private static final long TTL_SECONDS = 60;
+    private static final Object SIGNAL = new Object();
 
     private ElectCommand() {}
 
@@ -44,34 +53,46 @@ final class ElectCommand {
             if (!listen) {
                 throw ExitException.badArguments("no proposal argument but -l not set");
             }
-            LeaderObserver observer = new LeaderObserver(client, arguments.bytes(0), session.display());
-            console.user().onEnd(observer::close);
-            observer.run();
+            listen(client, arguments.bytes(0), session.display(), console);
         } else if (listen) {
             throw ExitException.badArguments("proposal given but -l is set");
         } else {
-            campaign(arguments, session, client, console);
+            Candidacy.win(client, console, arguments.bytes(0), arguments.bytes(1), TTL_SECONDS)
+                    .hold(session.display(), "elect: session expired");
         }
     }
 
-    private static void campaign(Arguments arguments, Session session, Client client, Console console) {
-        Ending ending = new Ending();
-        LeaseKeeper lease = LeaseKeeper.start(client, TTL_SECONDS, ending::expire);
-        KeyQueue queue = new KeyQueue(client, arguments.bytes(0), lease.id());
-        console.user().onEnd(() -> {
-            ending.interrupt();
-            queue.cancel();
-        });
+    /** Prints on the thread of the command, because an observer must not block. */
+    private static void listen(Client client, Bytes name, Display display, Console console) {
+        BlockingQueue<Object> news = new LinkedBlockingQueue<>(); // leaders, failures and the signal
+        Elections elections = Candidacy.elections(client, news::add);
+        Elections.Observer observer = new Elections.Observer() {
+            @Override
+            public void onLeader(LeaderResponse leader) {
+                news.add(leader);
+            }
+
+            @Override
+            public void onEnd(Throwable cause) {
+                news.add(cause);
+            }
+        };
+        console.user().onEnd(() -> news.add(SIGNAL));
+        elections.observe(name, observer); // ends with the client
         try {
-            queue.enter(arguments.bytes(1));
-        } catch (EtcdException e) {
-            queue.leave();
-            throw e;
+            for (Object next = news.take(); !next.equals(SIGNAL); next = news.take()) {
+                if (next instanceof LeaderResponse leader) {
+                    display.show(KvReports.of(
+                            new RangeResponse(leader.header(), KeyValues.of(List.of(leader.kv())), false, 0)));
+                } else if (next instanceof EtcdException failure && Candidacy.is(failure, EtcdError.COMPACTED)) {
+                    elections.observe(name, observer);
+                } else {
+                    throw new ExitException(ExitException.FAILED, "elect: observer lost");
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ExitException(ExitException.FAILED, "interrupted");
         }
-        session.display().show(KvReports.of(new KvCalls(client).range(RangeRequest.of(queue.key()))));
-        if (ending.await()) {
-            throw new ExitException(ExitException.FAILED, "elect: session expired");
-        }
-        queue.leave();
     }
 }

@@ -3,17 +3,14 @@ package dev.quorate.ctl.recipe;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.ChildProcess;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
-import dev.quorate.ctl.print.KvReports;
 import dev.quorate.ctl.session.Session;
 import java.io.IOException;
 import java.util.Map;
@@ -41,36 +38,20 @@ final class LockCommand {
             throw ExitException.badArguments("lock takes a lock name argument and an optional command to execute");
         }
         Session session = Session.of(arguments, console);
-        Client client = session.client();
-        Ending ending = new Ending();
         long ttl = arguments.number("ttl");
-        LeaseKeeper lease = LeaseKeeper.start(client, ttl > 0 ? ttl : 60, ending::expire);
-        KeyQueue queue = new KeyQueue(client, arguments.bytes(0), lease.id());
-        console.user().onEnd(() -> {
-            ending.interrupt();
-            queue.cancel();
-        });
-        long revision;
-        try {
-            revision = queue.enter(Bytes.EMPTY);
-        } catch (EtcdException e) {
-            queue.leave();
-            throw e;
-        }
+        Candidacy lock = Candidacy.win(session.client(), console, arguments.bytes(0), Bytes.EMPTY, ttl > 0 ? ttl : 60);
         if (arguments.count() > 1) {
-            runProgram(arguments, queue, revision);
-            return;
+            runProgram(arguments, lock);
+        } else {
+            lock.hold(session.display(), "session expired");
         }
-        session.display().show(KvReports.of(new KvCalls(client).range(RangeRequest.of(queue.key()))));
-        if (ending.await()) {
-            throw new ExitException(ExitException.FAILED, "session expired");
-        }
-        queue.leave();
     }
 
-    private static void runProgram(Arguments arguments, KeyQueue queue, long revision) {
-        Map<String, Bytes> variables =
-                Map.of("ETCD_LOCK_KEY", queue.key(), "ETCD_LOCK_REV", Bytes.utf8(Long.toString(revision)));
+    private static void runProgram(Arguments arguments, Candidacy lock) {
+        RangeResponse own = lock.key();
+        Map<String, Bytes> variables = Map.of(
+                "ETCD_LOCK_KEY", own.kvs().get(0).key(),
+                "ETCD_LOCK_REV", Bytes.utf8(Long.toString(own.header().revision())));
         ExitException failure;
         try {
             int code = ChildProcess.run(arguments.bytesFrom(1), variables);
@@ -78,15 +59,10 @@ final class LockCommand {
         } catch (IOException e) {
             failure = new ExitException(ExitException.FAILED, FailureText.of(e));
         }
-        boolean interrupted = Thread.interrupted(); // by Ctrl-C in the shell, which must not cancel the release
         try {
-            queue.leave();
+            lock.resign();
         } catch (EtcdException e) {
             throw failure == null ? e : failure; // as in etcdctl, the result of the program comes first
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
         if (failure != null) {
             throw failure;

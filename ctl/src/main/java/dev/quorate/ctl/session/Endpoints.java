@@ -4,7 +4,6 @@ package dev.quorate.ctl.session;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.ClusterCalls;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -34,7 +33,8 @@ public final class Endpoints {
         }
         List<String> endpoints = new ArrayList<>();
         try (Client client = session.timedClient()) {
-            for (Member member : new ClusterCalls(client).list(true).members()) {
+            for (Member member :
+                    client.cluster(cluster -> cluster.memberList(true)).members()) {
                 endpoints.addAll(member.clientUrls());
             }
         } catch (EtcdException e) {

@@ -3,10 +3,10 @@ package dev.quorate.ctl.session;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.client.RemoteSettings;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;
@@ -14,7 +14,6 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.print.Display;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** Client and output of a command, as its flags and the environment configure them. */
@@ -113,15 +112,14 @@ public final class Session {
         return client().within(deadline);
     }
 
-    /**
-     * Creates a client for a command with many calls. The time limit of the command applies to each call separately.
-     *
-     * @return provides access to the keys for the next call
-     * @throws ExitException if a certificate cannot be read or the authentication fails
-     */
-    public Supplier<KvCalls> timedCalls() {
-        Client client = client();
-        return () -> new KvCalls(client.within(commandDeadline()));
+    /** Creates a client on which the time limit of the command applies to each call separately. */
+    public Client timedCalls() {
+        return client().withinEach(this::commandDeadline);
+    }
+
+    /** Creates a client without a time limit for one member. */
+    public Client client(String endpoint) {
+        return client(settings.withEndpoint(endpoint));
     }
 
     /**
@@ -133,7 +131,7 @@ public final class Session {
      */
     public Client client(ClientSettings other) {
         try {
-            Client client = Client.create(other, console.timer(), this::warn);
+            Client client = Client.create(other, this::warn);
             console.resources().add(client::close);
             return client;
         } catch (IOException e) {
@@ -154,7 +152,7 @@ public final class Session {
      * @param console streams
      * @return the credentials
      */
-    public static ClientSettings.Credentials credentials(String user, String password, String prompt, Console console) {
+    public static RemoteSettings.Credentials credentials(String user, String password, String prompt, Console console) {
         return SettingsReader.credentials(user, password, prompt, console);
     }
 

@@ -3,11 +3,11 @@ package dev.quorate.ctl.session;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.client.RemoteSettings.Credentials;
 import dev.quorate.client.dns.SrvLookup;
+import dev.quorate.ctl.channel.Certificates;
+import dev.quorate.ctl.channel.ChannelFactory;
 import dev.quorate.ctl.client.ClientSettings;
-import dev.quorate.ctl.client.ClientSettings.Certificates;
-import dev.quorate.ctl.client.ClientSettings.Credentials;
-import dev.quorate.ctl.client.ClientSettings.Sizes;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -18,6 +18,11 @@ import java.util.List;
 
 /** Turns global flags into settings of the client. */
 final class SettingsReader {
+    /** The limits of etcd's client. */
+    private static final int SEND_MAX = 2 * 1024 * 1024;
+
+    private static final int RECEIVE_MAX = Integer.MAX_VALUE - 16;
+
     private SettingsReader() {}
 
     static ClientSettings read(Arguments arguments, Console console) {
@@ -26,20 +31,19 @@ final class SettingsReader {
         List<String> endpoints = domain.isEmpty()
                 ? List.of()
                 : discover(domain, arguments.text("discovery-srv-name"), insecureDiscovery, console);
+        Certificates tls = new Certificates(
+                file(arguments, "cert"),
+                file(arguments, "key"),
+                file(arguments, "cacert"),
+                insecureDiscovery ? "" : domain,
+                arguments.bool("insecure-transport"),
+                arguments.bool("insecure-skip-tls-verify"));
+        Credentials credentials = credentials(arguments, console);
         ClientSettings settings = new ClientSettings(
                 endpoints.isEmpty() ? arguments.texts("endpoints") : endpoints,
-                new Certificates(
-                        file(arguments, "cert"),
-                        file(arguments, "key"),
-                        file(arguments, "cacert"),
-                        insecureDiscovery ? "" : domain,
-                        arguments.bool("insecure-transport"),
-                        arguments.bool("insecure-skip-tls-verify")),
-                credentials(arguments, console),
-                arguments.nanos("dial-timeout"),
-                arguments.nanos("keepalive-time"),
-                arguments.nanos("keepalive-timeout"),
-                sizes(arguments.number("max-request-bytes"), arguments.number("max-recv-bytes")));
+                channels(arguments, tls, console),
+                credentials,
+                arguments.nanos("dial-timeout"));
         if (arguments.bool("debug")) {
             printSettings(arguments, console);
         }
@@ -81,7 +85,7 @@ final class SettingsReader {
     /** Splits {@code name:password} unless the password is given separately. Asks for a password that is missing. */
     static Credentials credentials(String user, String password, String prompt, Console console) {
         if (user.isEmpty()) {
-            return Credentials.NONE;
+            return new Credentials("", "", "");
         }
         if (!password.isEmpty()) {
             return new Credentials(user, password, "");
@@ -97,20 +101,26 @@ final class SettingsReader {
         return new Credentials(user, entered, "");
     }
 
-    private static Sizes sizes(long sendMax, long receiveMax) {
+    private static ChannelFactory channels(Arguments arguments, Certificates tls, Console console) {
+        long sendMax = arguments.number("max-request-bytes");
+        long receiveMax = arguments.number("max-recv-bytes");
         if (receiveMax > 0 && sendMax > receiveMax) {
             throw new ExitException(
                     ExitException.BAD_CONNECTION,
                     "gRPC message recv limit (" + receiveMax + " bytes) must be greater than send limit (" + sendMax
                             + " bytes)");
         }
-        return new Sizes(
-                sendMax > 0 ? limited(sendMax) : Sizes.DEFAULT.sendMax(),
-                receiveMax > 0 ? limited(receiveMax) : Sizes.DEFAULT.receiveMax());
+        return new ChannelFactory(
+                console.timer(),
+                tls,
+                arguments.nanos("keepalive-time"),
+                arguments.nanos("keepalive-timeout"),
+                sendMax > 0 ? limited(sendMax) : SEND_MAX,
+                receiveMax > 0 ? limited(receiveMax) : RECEIVE_MAX);
     }
 
     private static int limited(long bytes) {
-        return (int) Math.min(bytes, Sizes.DEFAULT.receiveMax());
+        return (int) Math.min(bytes, RECEIVE_MAX);
     }
 
     private static void printSettings(Arguments arguments, Console console) {

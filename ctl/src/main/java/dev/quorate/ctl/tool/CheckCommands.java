@@ -3,14 +3,13 @@ package dev.quorate.ctl.tool;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
-import dev.quorate.ctl.client.MaintenanceCalls;
 import dev.quorate.ctl.client.MetricsPage;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
@@ -100,7 +99,7 @@ final class CheckCommands {
     private static KeyRange unusedKeys(Arguments arguments, Client client, String quote) {
         KeyRange keys = KeyRange.prefix(arguments.bytes("prefix"));
         RangeRequest first = RangeRequest.builder(keys).limit(1).build();
-        if (!new KvCalls(client).range(first).kvs().isEmpty()) {
+        if (!client.range(first).kvs().isEmpty()) {
             String prefix = arguments.text("prefix");
             throw new ExitException(
                     ExitException.INVALID_INPUT,
@@ -188,7 +187,7 @@ final class CheckCommands {
     private static double residentBytes(Session session, Console console, String when) {
         try {
             return MetricsPage.read(
-                    session.endpoints().get(0), session.settings().tls(), MEMORY);
+                    session.endpoints().get(0), session.settings().channels().tls(), MEMORY);
         } catch (IOException e) {
             console.out().println("fetch error: " + e.getMessage());
             console.out().println("FAIL: Could not read " + MEMORY + " " + when + " the put operations.");
@@ -200,8 +199,7 @@ final class CheckCommands {
         Client limited = client.within(Deadline.after(console.timer(), CLEANUP_NANOS_MAX));
         long revision;
         try {
-            revision = new KvCalls(limited)
-                    .delete(new DeleteRangeRequest(keys, false))
+            revision = limited.kv(kv -> kv.deleteRange(DeleteRangeRequest.of(keys)))
                     .header()
                     .revision();
         } catch (EtcdException e) {
@@ -210,13 +208,13 @@ final class CheckCommands {
         }
         if (arguments.bool("auto-compact")) {
             console.out().println("Compacting with revision " + revision).flush();
-            new KvCalls(limited).compact(new CompactionRequest(revision, true));
+            limited.kv(kv -> kv.compact(new CompactionRequest(revision, true)));
             console.out().println("Compacted with revision " + revision).flush();
         }
         if (arguments.bool("auto-defrag")) {
             for (String endpoint : session.endpoints()) {
                 console.out().println("Defragmenting " + Quoted.of(endpoint)).flush();
-                new MaintenanceCalls(session.client(session.settings().withEndpoint(endpoint))).defragment();
+                session.client(endpoint).maintenance(Maintenance::defragment);
                 console.out().println("Defragmented " + Quoted.of(endpoint)).flush();
             }
         }

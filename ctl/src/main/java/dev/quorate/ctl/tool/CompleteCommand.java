@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.ctl.client.KvCalls;
+import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
@@ -80,15 +80,15 @@ public final class CompleteCommand {
     private static List<String> keys(Arguments arguments, Bytes prefix, Console console) {
         List<String> keys = new ArrayList<>();
         try {
-            KvCalls kv = new KvCalls(
-                    Session.of(arguments, console).client().within(Deadline.after(console.timer(), KEYS_NANOS_MAX)));
+            Client client =
+                    Session.of(arguments, console).client().within(Deadline.after(console.timer(), KEYS_NANOS_MAX));
             RangeRequest request = RangeRequest.builder(KeyRange.prefix(prefix))
                     .keysOnly(true)
                     .serializable(true)
                     .limit(KEYS_MAX)
                     .build();
-            for (KeyValue kv1 : kv.range(request).kvs()) {
-                keys.add(kv1.key().toUtf8() + "\tkey");
+            for (KeyValue kv : client.range(request).kvs()) {
+                keys.add(kv.key().toUtf8() + "\tkey");
             }
         } catch (EtcdException | ExitException e) {
             return keys; // without a server, there are no keys to propose

@@ -12,10 +12,9 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.ctl.channel.Certificates;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
-import dev.quorate.ctl.client.ClientSettings.Certificates;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.client.Pages;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
@@ -33,14 +32,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class MirrorCommand {
     private static final long REPORT_NANOS = 30_000_000_000L;
 
-    private final KvCalls source;
-    private final KvCalls target;
+    private final Client source;
+    private final Client target;
     private final Bytes prefix;
     private final Bytes targetPrefix;
     private final int operationsMax;
     private final AtomicLong copied = new AtomicLong();
 
-    private MirrorCommand(KvCalls source, KvCalls target, Arguments arguments) {
+    private MirrorCommand(Client source, Client target, Arguments arguments) {
         this.source = source;
         this.target = target;
         this.prefix = arguments.bytes("prefix");
@@ -77,31 +76,29 @@ final class MirrorCommand {
         }
         Session session = Session.of(arguments, console);
         Client target = session.client(targetSettings(arguments, session, console));
-        MirrorCommand mirror = new MirrorCommand(new KvCalls(session.client()), new KvCalls(target), arguments);
+        MirrorCommand mirror = new MirrorCommand(session.client(), target, arguments);
         mirror.report(console);
         mirror.copy(arguments.number("rev"), console);
     }
 
     private static ClientSettings targetSettings(Arguments arguments, Session session, Console console) {
         ClientSettings settings = session.settings();
+        Certificates tls = new Certificates(
+                arguments.text("dest-cert"),
+                arguments.text("dest-key"),
+                arguments.text("dest-cacert"),
+                "",
+                arguments.bool("dest-insecure-transport"),
+                false);
         return new ClientSettings(
                 List.of(arguments.text(0)),
-                new Certificates(
-                        arguments.text("dest-cert"),
-                        arguments.text("dest-key"),
-                        arguments.text("dest-cacert"),
-                        "",
-                        arguments.bool("dest-insecure-transport"),
-                        false),
+                settings.channels().withTls(tls),
                 Session.credentials(
                         arguments.text("dest-user"),
                         arguments.text("dest-password"),
                         "Destination Password: ",
                         console),
-                settings.dialTimeoutNanos(),
-                settings.keepAliveNanos(),
-                settings.keepAliveTimeoutNanos(),
-                settings.sizes());
+                settings.dialTimeoutNanos());
     }
 
     /** Prints the number of copied keys every 30 seconds. */
@@ -125,15 +122,16 @@ final class MirrorCommand {
     private void copy(long firstRevision, Console console) {
         long revision = firstRevision - 1;
         if (revision <= 0) {
-            Pages pages = new Pages(() -> source, KeyRange.prefix(prefix), false);
+            Pages pages = new Pages(source, KeyRange.prefix(prefix), false);
             revision = pages.revision();
-            pages.forEach(new Progress(console, "copy"), kv -> {
-                target.put(PutRequest.of(renamed(kv.key()), kv.value()));
+            pages.forEach(new Progress(console, "copy"), each -> {
+                target.kv(kv -> kv.put(PutRequest.of(renamed(each.key()), each.value())));
                 copied.incrementAndGet();
             });
         }
         Watcher events = new Watcher(
-                source.client(), WatchCreateRequest.of(KeyRange.prefix(prefix)).from(revision + 1), false);
+                source.services(),
+                WatchCreateRequest.of(KeyRange.prefix(prefix)).from(revision + 1));
         while (true) {
             WatchResponse response = events.next();
             if (response.canceled()) {

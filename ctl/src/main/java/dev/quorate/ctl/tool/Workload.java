@@ -6,7 +6,6 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.KvCalls;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.io.Timer;
@@ -67,7 +66,7 @@ final class Workload {
         long[] next = {0};
         List<Thread> threads = new ArrayList<>();
         for (Client client : clients) {
-            Thread thread = new Thread(() -> write(new KvCalls(client), next, requests, perSecond, start), "client");
+            Thread thread = new Thread(() -> write(client, next, requests, perSecond, start), "client");
             thread.setDaemon(true);
             thread.start();
             threads.add(thread);
@@ -92,7 +91,7 @@ final class Workload {
         return new Results(count / seconds, slowest, Math.sqrt(variance), errors);
     }
 
-    private void write(KvCalls kv, long[] next, long requests, int perSecond, long start) {
+    private void write(Client client, long[] next, long requests, int perSecond, long start) {
         while (true) {
             long number;
             Bytes key;
@@ -106,7 +105,7 @@ final class Workload {
             long begin = timer.monotonicNanos();
             String error = "";
             try {
-                kv.put(PutRequest.of(key, value));
+                client.kv(kv -> kv.put(PutRequest.of(key, value)));
             } catch (EtcdException e) {
                 error = ErrorText.of(e);
             }

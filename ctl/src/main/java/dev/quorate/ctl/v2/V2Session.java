@@ -2,7 +2,7 @@
 package dev.quorate.ctl.v2;
 
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.client.ClientSettings.Certificates;
+import dev.quorate.ctl.channel.Certificates;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.ctl.client.MetricsPage;
 import dev.quorate.security.PemTls;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
@@ -165,6 +166,16 @@ class ClientTlsTest {
         assertThat(connect(new Certificates("", "", "", "", true, true), "localhost", domain))
                 .isEqualTo("CN=server");
         refuses(trusting, domain, "x509: certificate is valid for example.com, not localhost");
+    }
+
+    @Test
+    void appliesTheRulesToTheMetricsPage() throws IOException {
+        String url = "https://localhost:" + listener.getLocalPort();
+        serve(authority.issue("server", localhost()));
+        assertThat(MetricsPage.read(url, trusting, "up")).isEqualTo(1);
+        serve(authority.issue("user", CertificateSpec.named("localhost")));
+        assertThatThrownBy(() -> MetricsPage.read(url, trusting, "up"))
+                .hasMessageContaining("x509: certificate is not valid for any names");
     }
 
     @Test

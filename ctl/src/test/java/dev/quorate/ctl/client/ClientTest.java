@@ -6,28 +6,37 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.client.RemoteSettings.Credentials;
+import dev.quorate.ctl.channel.Certificates;
+import dev.quorate.ctl.channel.ChannelFactory;
 import dev.quorate.ctl.io.SystemTimer;
-import dev.quorate.ctl.io.Timer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClientTest {
     private static final int SETTINGS = 4;
     private static final int HEADERS = 1;
     private static final int END_OF_STREAM_AND_HEADERS = 5;
 
     private static byte[] frame(int type, int flags, int stream, byte[] payload) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Http2Connection.frame(out, type, flags, stream, payload, 0, payload.length);
-        return out.toByteArray();
+        return ByteBuffer.allocate(9 + payload.length)
+                .putInt(payload.length << 8 | type)
+                .put((byte) flags)
+                .putInt(stream)
+                .put(payload)
+                .array();
     }
 
     /** Headers of a response that consists of the status "not found" only, without compression. */
@@ -47,25 +56,28 @@ class ClientTest {
     @Test
     void connectsAgainIfTheServerClosesTheConnectionBeforeItsSettings() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Integer> refused = CompletableFuture.supplyAsync(() -> serve(server));
-            Timer timer = new SystemTimer();
+            CompletableFuture<Integer> refused =
+                    CompletableFuture.supplyAsync(() -> serve(server), task -> new Thread(task).start());
+
             List<String> warnings = new ArrayList<>();
             ClientSettings settings = new ClientSettings(
                     List.of("127.0.0.1:" + server.getLocalPort()),
-                    ClientSettings.Certificates.NONE,
-                    ClientSettings.Credentials.NONE,
-                    0,
-                    0,
-                    0,
-                    ClientSettings.Sizes.DEFAULT);
-            try (Client client = Client.create(settings, timer, warnings::add)) {
-                assertThatThrownBy(() -> client.write("a/B", request -> {}, response -> response))
+                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1000, 1000),
+                    new Credentials("", "", ""),
+                    0);
+            try (Client client = Client.create(settings, warnings::add)) {
+                assertThatThrownBy(() -> client.auth(Auth::enable))
                         .isInstanceOfSatisfying(
                                 EtcdException.class, e -> assertThat(e.code()).isEqualTo(StatusCode.NOT_FOUND));
             }
             assertThat(refused.join()).isEqualTo(2);
             assertThat(warnings).singleElement().asString().contains("error reading server preface: EOF");
         }
+    }
+
+    @Test
+    void omitsSecretsFromTheTextOfCredentials() {
+        assertThat(new Credentials("root", "password", "token")).hasToString("Credentials[user=root]");
     }
 
     /** Closes two connections, and answers on the third one. */
@@ -78,7 +90,7 @@ class ClientTest {
             try (Socket socket = server.accept()) {
                 socket.getOutputStream().write(frame(SETTINGS, 0, 0, new byte[0]));
                 byte[] received = new byte[0];
-                while (!new String(received, StandardCharsets.ISO_8859_1).contains("a/B")) {
+                while (!new String(received, StandardCharsets.ISO_8859_1).contains("AuthEnable")) {
                     received = join(received, socket.getInputStream().readNBytes(1));
                 }
                 socket.getOutputStream().write(frame(HEADERS, END_OF_STREAM_AND_HEADERS, 1, notFound()));

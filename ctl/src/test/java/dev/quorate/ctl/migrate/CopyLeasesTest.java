@@ -4,6 +4,9 @@ package dev.quorate.ctl.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.client.RemoteSettings.Credentials;
+import dev.quorate.ctl.channel.Certificates;
+import dev.quorate.ctl.channel.ChannelFactory;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.io.SystemTimer;
@@ -31,8 +34,14 @@ class CopyLeasesTest {
     private static final int HEADERS = 1;
     private static final int END_OF_STREAM_AND_HEADERS = 5;
 
-    /** Headers of a response: ":status 200" from the static table, and "grpc-status 0" as a literal. */
-    private static final byte[] OK = "\210\000\013grpc-status\0010".getBytes(StandardCharsets.ISO_8859_1);
+    private static final int DATA = 0;
+    private static final int END_OF_HEADERS = 4;
+
+    /** ":status 200" from the static table, and the content type with an indexed name. */
+    private static final byte[] START = "\210\017\020\020application/grpc".getBytes(StandardCharsets.ISO_8859_1);
+
+    private static final byte[] EMPTY_MESSAGE = new byte[5];
+    private static final byte[] OK = "\000\013grpc-status\0010".getBytes(StandardCharsets.ISO_8859_1);
 
     @Test
     void sendsAllRequestsBeforeItWaitsForAResponse() throws IOException {
@@ -41,14 +50,11 @@ class CopyLeasesTest {
                     () -> answerAfterTheLastRequest(server), task -> new Thread(task).start());
             ClientSettings settings = new ClientSettings(
                     List.of("127.0.0.1:" + server.getLocalPort()),
-                    ClientSettings.Certificates.NONE,
-                    ClientSettings.Credentials.NONE,
-                    0,
-                    0,
-                    0,
-                    ClientSettings.Sizes.DEFAULT);
+                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1000, 1000),
+                    new Credentials("", "", ""),
+                    0);
             List<Put> puts = Collections.nCopies(LEASES, new Put(Bytes.utf8("/key"), Bytes.EMPTY, 60));
-            try (Client client = Client.create(settings, new SystemTimer(), warning -> {})) {
+            try (Client client = Client.create(settings, warning -> {})) {
                 assertThat(new CopyLeases(1).grant(client, puts))
                         .hasSize(LEASES)
                         .doesNotHaveDuplicates();
@@ -73,6 +79,8 @@ class CopyLeasesTest {
                 }
             }
             for (int stream : streams) {
+                socket.getOutputStream().write(frame(HEADERS, END_OF_HEADERS, stream, START));
+                socket.getOutputStream().write(frame(DATA, 0, stream, EMPTY_MESSAGE));
                 socket.getOutputStream().write(frame(HEADERS, END_OF_STREAM_AND_HEADERS, stream, OK));
             }
             in.readAllBytes();

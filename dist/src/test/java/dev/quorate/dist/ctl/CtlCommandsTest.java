@@ -10,8 +10,8 @@ import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.dist.harness.Program;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -217,7 +217,7 @@ class CtlCommandsTest {
     }
 
     @Test
-    @org.junit.jupiter.api.Disabled void givesUpALockWhenTheClusterStaysUnreachable() {
+    void givesUpALockWhenTheClusterStaysUnreachable() {
         try (RunningCommand holder = start("lock m --ttl 4")) {
             holder.awaitOutput("\n\n");
             member.close();

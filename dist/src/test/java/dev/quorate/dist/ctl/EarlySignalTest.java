@@ -2,24 +2,17 @@
 package dev.quorate.dist.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
-import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.ctl.Programs;
-import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.ClientSettings;
-import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -42,28 +35,18 @@ class EarlySignalTest {
     }
 
     @Test
-    void endsAWatchThatHasNoStreamYet() throws IOException {
-        member.kv().put(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY)).join();
-        ClientSettings settings = new ClientSettings(
-                member.clientUrls(),
-                ClientSettings.Certificates.NONE,
-                ClientSettings.Credentials.NONE,
-                0,
-                0,
-                0,
-                ClientSettings.Sizes.DEFAULT);
-        try (Client client = Client.create(settings, new SystemTimer(), warning -> {})) {
-            Watcher watcher = new Watcher(client, WatchCreateRequest.of(KEYS).from(1), false);
-
-            watcher.close();
-
-            assertThatThrownBy(watcher::next).hasMessageContaining("context canceled");
-        }
+    void endsAnObserverThatHasNoWatchYet() {
+        assertThat(run("elect -l a", 0)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lock a", "lock a true", "elect a proposal"})
     void acquiresNothing(String line) {
+        assertThat(run(line, 1)).isEqualTo("Error: context canceled\n");
+        assertThat(member.kv().range(RangeRequest.of(KEYS)).join().count()).isZero();
+    }
+
+    private String run(String line, int exitCode) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Output output = new Output(printed);
         Map<String, String> environment =
@@ -78,11 +61,8 @@ class EarlySignalTest {
                 new Resources());
 
         assertThat(Programs.named("etcdctl").run(List.of(line.split(" ")), console))
-                .isEqualTo(1);
-
-        assertThat(printed.toString(StandardCharsets.UTF_8)).isEqualTo("Error: context canceled\n");
-        assertThat(member.kv().range(RangeRequest.builder(KEYS).build()).join().count())
-                .isZero();
+                .isEqualTo(exitCode);
+        return printed.toString(StandardCharsets.UTF_8);
     }
 
     /** Sends a signal as soon as the command listens for it. */

@@ -4,13 +4,13 @@ package dev.quorate.dist.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.ctl.Programs;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
-import dev.quorate.dist.Conditions;
-import dev.quorate.dist.blackbox.Program;
+import dev.quorate.dist.harness.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.List;
@@ -26,8 +26,8 @@ final class RunningCommand implements Console.User, AutoCloseable {
     private final Thread thread;
 
     RunningCommand(String endpoints, String line, InputStream input) {
-        Map<String, String> variables = Map.of(
-                "ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_COMMAND_TIMEOUT", "60s", "ETCDCTL_DIAL_TIMEOUT", "60s");
+        Map<String, String> variables =
+                Map.of("ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_COMMAND_TIMEOUT", "60s", "ETCDCTL_DIAL_TIMEOUT", "60s");
         Console console = new Console(
                 input, new Output(out), new Output(err), variables, new SystemTimer(), this, new Resources());
         thread = new Thread(() -> code.completeAsync(

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.CampaignResponse;
+import dev.quorate.api.model.Leader;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.client.LeaseKeeper;
+import dev.quorate.ctl.client.Client;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.print.Display;
+import dev.quorate.ctl.print.KvReports;
+import dev.quorate.recipe.Recipes;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The key of this process in the queue of a lock or an election, with its lease. A lock is an election without a value:
+ * both have the same keys.
+ */
+final class Candidacy {
+    private final Elections elections;
+    private final Leader leader;
+    private final RangeResponse key;
+    private final CompletableFuture<Boolean> expired;
+
+    private Candidacy(Elections elections, Leader leader, RangeResponse key, CompletableFuture<Boolean> expired) {
+        this.elections = elections;
+        this.leader = leader;
+        this.key = key;
+        this.expired = expired;
+    }
+
+    /** Returns elections that work on keys, as those of etcdctl, so that a wait can move to another member. */
+    static Elections elections(Client client, FaultHandler faults) {
+        Services services = client.services();
+        return Recipes.of(services.kv(), services.watches(), services.leases(), faults)
+                .elections();
+    }
+
+    /** Returns whether a failure of {@link #elections} has an error as its cause. They keep only its text. */
+    static boolean is(EtcdException failure, EtcdError error) {
+        return error.text().equals(failure.getMessage());
+    }
+
+    /** Creates the key, and waits until all older ones are deleted or a signal arrives. */
+    static Candidacy win(Client client, Console console, Bytes name, Bytes value, long ttlSeconds) {
+        LeaseKeeper lease = client.leases(leases -> LeaseKeeper.grant(leases, ttlSeconds, client.scheduler()));
+        console.resources().add(lease::close);
+        CompletableFuture<Boolean> expired = new CompletableFuture<>();
+        CompletableFuture<Void> signal = new CompletableFuture<>();
+        lease.lost().thenRun(() -> expired.complete(true));
+        console.user().onEnd(() -> {
+            signal.complete(null);
+            expired.complete(false);
+        });
+        Elections elections = elections(client, expired::completeExceptionally);
+        while (true) {
+            CompletableFuture<CampaignResponse> campaign = elections.campaign(name, lease.id(), value);
+            var unused = signal.thenRun(() -> campaign.cancel(false));
+            try {
+                Leader leader = Client.await(campaign).leader();
+                RangeResponse key = client.range(RangeRequest.of(leader.key()));
+                if (key.kvs().isEmpty()) { // a campaign does not notice the expiry of its lease
+                    throw new ExitException(ExitException.FAILED, EtcdError.MUTEX_SESSION_EXPIRED.text());
+                } else if (signal.isDone()) {
+                    throw EtcdError.CONTEXT_CANCELED.exception();
+                }
+                return new Candidacy(elections, leader, key, expired);
+            } catch (EtcdException e) {
+                if (!is(e, EtcdError.COMPACTED)) { // otherwise the next campaign finds the key in its place
+                    revoke(client, lease);
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Removes the key, also if its creation is still in flight. Waits at most until the lease is lost anyway. */
+    private static void revoke(Client client, LeaseKeeper lease) {
+        CompletableFuture<?> revoked = client.services().leases().revoke(lease.id());
+        lease.lost().thenRun(() -> revoked.cancel(false));
+        revoked.handle((response, failure) -> true).join(); // an interrupt must not leave the key behind
+    }
+
+    /** Returns the key as it was read after the wait. */
+    RangeResponse key() {
+        return key;
+    }
+
+    /** Prints the key, and keeps it until a signal. Fails with a text if the lease is lost before. */
+    void hold(Display display, String expiry) {
+        display.show(KvReports.of(key));
+        boolean lost;
+        try {
+            lost = Client.await(expired);
+        } catch (EtcdException e) {
+            resign();
+            throw new ExitException(ExitException.FAILED, "interrupted");
+        }
+        if (lost) {
+            throw new ExitException(ExitException.FAILED, expiry);
+        }
+        resign();
+    }
+
+    /** Deletes the key, unless it belongs to a later owner. Ctrl-C in the shell before the call does not cancel it. */
+    void resign() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            Client.await(elections.resign(leader));
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
