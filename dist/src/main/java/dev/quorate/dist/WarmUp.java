@@ -67,8 +67,10 @@ final class WarmUp {
             RemoteServices client = RemoteServices.create(
                     member.clientUrls(), url -> new GrpcChannel(url, GrpcSettings.DEFAULTS), RemoteSettings.defaults());
             parts.add(client);
-            WatchStream watch = client.watches().open(() -> {});
+            CompletableFuture<Void> created = new CompletableFuture<>();
+            WatchStream watch = client.watches().open(() -> created.complete(null));
             watch.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("warm"))));
+            created.orTimeout(10, TimeUnit.SECONDS).join();
             CompletableFuture<Void> end = new CompletableFuture<>();
             end.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
             return load(client.kv(), watch, end);
