@@ -1,18 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist;
 
+import dev.quorate.api.platform.GoText;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.ReadinessNotifier;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.dist.log.Logging;
+import dev.quorate.dist.proxy.ProxyCommands;
+import dev.quorate.dist.settings.CommandLine;
+import dev.quorate.dist.settings.ProcessFlags;
+import dev.quorate.dist.settings.Settings;
+import dev.quorate.dist.settings.StartLine;
+import dev.quorate.dist.settings.Usage;
+import dev.quorate.dist.warmup.WarmUp;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.text.FeatureGate;
+import dev.quorate.server.config.text.MemberFlags;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,31 +58,25 @@ public final class Main {
 
     static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         if (ProxyCommands.includes(arguments)) {
-            return ProxyCommands.run(arguments, environment, out, err);
+            return ProxyCommands.run(arguments, Main::end, () -> notifySupervisor(environment), out, err);
         }
-        Flags flags = Flags.load();
+        Declarations flags = Settings.declared();
         Map<String, String> line;
         try {
-            line = flags.parse(arguments);
-        } catch (Flags.UsageException e) {
+            line = CommandLine.ofServer(flags, arguments);
+        } catch (CommandLine.UsageException e) {
             return explain(flags, e, out, err);
         }
-        if (Values.bool(line.getOrDefault("version", "false"))) {
+        if (Objects.requireNonNull(GoText.bool(line.getOrDefault("version", "false")))) {
             out.print(Usage.version());
             return 0;
         }
         Settings settings;
         try {
-            settings = Settings.of(flags, line, environment);
-            Verification.checkLogging(settings);
-            Logging.start(
-                    settings.get("log-level"),
-                    settings.get("log-format"),
-                    settings.get("log-outputs"),
-                    Values.bool(settings.get("enable-log-rotation"))
-                            ? LogRotation.Limits.parse(settings.get("log-rotation-config-json"))
-                            : null);
-        } catch (Settings.InvalidException e) {
+            settings = new Settings(flags, line, environment);
+            ProcessFlags process = settings.process();
+            Logging.start(process.logLevel(), process.logFormat(), process.logOutputs(), process.logRotation());
+        } catch (InvalidSettingException e) {
             return refuse(FailureText.of(e));
         }
         Thread.setDefaultUncaughtExceptionHandler(Main::end);
@@ -96,7 +104,7 @@ public final class Main {
      * Prints the usage. As in etcd, {@code --help} prints the synopsis to standard error and the flags to standard
      * output. After an invalid flag, only the synopsis is printed.
      */
-    private static int explain(Flags flags, Flags.UsageException e, PrintStream out, PrintStream err) {
+    private static int explain(Declarations flags, CommandLine.UsageException e, PrintStream out, PrintStream err) {
         String problem = FailureText.of(e);
         if (e.exitCode() == FAILED) {
             return refuse(problem);
@@ -128,15 +136,15 @@ public final class Main {
         MemberConfig config;
         RunningMember member;
         try {
-            settings.verify();
+            MemberFlags.Result read = settings.member();
             settings.warnings().forEach(log::warn);
-            StartLine.log(settings, log);
+            StartLine.log(settings, read, log);
             Logging.silently(() -> WarmUp.run(Long.getLong("quorate.warmup.millis", 0)));
-            config = settings.toConfig();
+            config = read.config();
             Metrics metrics = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
-            FeatureGate.register(metrics, settings.gates());
-            member = RunningMember.launch(config, metrics, settings.discardsV2Data());
-        } catch (Settings.InvalidException e) {
+            FeatureGate.register(metrics, read.gates());
+            member = RunningMember.launch(config, metrics, read.discardsV2Data());
+        } catch (InvalidSettingException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
             return FAILED;
         } catch (BootException e) {
@@ -168,10 +176,7 @@ public final class Main {
         if (environment.containsKey(FIRST_STEPS)) {
             err.print(Usage.firstSteps(member.clientUrls(), config.storage().dataDir()));
         }
-        String supervisor = environment.get("NOTIFY_SOCKET");
-        if (supervisor != null && !supervisor.isEmpty()) {
-            notifySupervisor(supervisor, log);
-        }
+        notifySupervisor(environment);
         Throwable cause = member.failure().join(); // after a signal, the shutdown hook ends the process
         if (wasRemoved(cause)) {
             member.close();
@@ -205,7 +210,12 @@ public final class Main {
     }
 
     @SuppressWarnings("deprecation") // also finds implementations of the deprecated port
-    static void notifySupervisor(String supervisor, Logger log) {
+    private static void notifySupervisor(Map<String, String> environment) {
+        String supervisor = environment.getOrDefault("NOTIFY_SOCKET", "");
+        if (supervisor.isEmpty()) {
+            return;
+        }
+        Logger log = LoggerFactory.getLogger(Main.class);
         try {
             ServiceLoader.load(ReadinessNotifier.class)
                     .findFirst()

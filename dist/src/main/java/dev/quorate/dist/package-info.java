@@ -2,7 +2,7 @@
 /**
  * The process: command line, environment, configuration file, logging and signals.
  *
- * <p>Starting points: {@link dev.quorate.dist.Main}; the flags are a table, {@code flags.tsv}.
+ * <p>Starting points: {@link dev.quorate.dist.Main}.
  *
  * <p>This package contains no logic of a member. Unsupported settings are errors if ignoring them would be unsafe, and
  * warnings otherwise.

@@ -112,6 +112,7 @@ class ArchitectureTest {
                         List.of("dev.quorate.schema", API, FILES, SPI, SLF4J),
                         3),
                 new Line(List.of("dev.quorate.server.config"), List.of(API), 8),
+                line("server.config.text", "server.config", FILES, SLF4J, "org.snakeyaml.."),
                 new Line(List.of("dev.quorate.server.password"), List.of(API, SLF4J, "javax.crypto.."), 4),
                 new Line(
                         List.of("dev.quorate.server.backup"),
@@ -167,7 +168,7 @@ class ArchitectureTest {
                 line("server.boot", """
                         schema membership raft.log raft.node server.audit server.backup server.config server.corruption
                         server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
-                line("server.embed", "server.config server.boot"),
+                line("server.embed", "server.config.. server.boot"),
                 line("server.offline", """
                         schema mvcc membership raft.log
                         server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));
@@ -343,18 +344,11 @@ class ArchitectureTest {
                                 "dev.quorate.proxy.tcp",
                                 "io.netty.."),
                         5),
-                new Line(
-                        List.of("dev.quorate.dist"),
-                        List.of(
-                                API,
-                                FILES,
-                                SLF4J,
-                                "dev.quorate.client..",
-                                "dev.quorate.proxy..",
-                                "dev.quorate.server..",
-                                "ch.qos.logback..",
-                                "org.snakeyaml.."),
-                        8));
+                line("dist.settings", "server.boot server.config..", SLF4J),
+                line("dist.log", "server.config..", FILES, SLF4J, "ch.qos.logback.."),
+                line("dist.proxy", "dist.log dist.settings proxy.. server.config..", SLF4J),
+                line("dist.warmup", "client.. server..", FILES, SLF4J),
+                line("dist", "dist.. server..", SLF4J, "ch.qos.logback.."));
     }
 
     private static Stream<Line> commandLine() {

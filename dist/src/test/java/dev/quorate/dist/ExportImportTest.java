@@ -14,6 +14,7 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.dist.harness.Program;
+import dev.quorate.dist.proxy.ProxyCommands;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
@@ -60,9 +61,9 @@ class ExportImportTest {
                 "start",
                 "--listen-addr=127.0.0.1:0",
                 "--endpoints=" + member.clientUrls().get(0));
-        ProxyFlags flags = ProxyFlags.of(line);
-        flags.parse(line);
-        return (GrpcProxy) GrpcProxyCommand.start(flags);
+        return (GrpcProxy) ProxyCommands.parse(line).start(cause -> {
+            throw new AssertionError(cause);
+        });
     }
 
     @BeforeEach

@@ -11,6 +11,7 @@ import dev.quorate.dist.harness.Rpc;
 import dev.quorate.dist.harness.ServerCommand;
 import dev.quorate.dist.harness.ServerProcess;
 import dev.quorate.dist.harness.TestPrograms;
+import dev.quorate.dist.settings.EtcdSetting;
 import dev.quorate.raft.spi.contract.FreePort;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -33,12 +34,9 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
-import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -53,7 +51,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -150,16 +147,13 @@ class ProcessContractIT {
     @Test
     void acceptsEveryFlagWithItsDefault() throws IOException, InterruptedException {
         List<String> flags = new ArrayList<>();
-        for (String[] row : flagTable()) {
-            boolean quorateOnly = List.of("storage", "peer-transport", "audit-log", "enable-v2", "memory-budget-bytes")
-                            .contains(row[0])
-                    || row[0].startsWith("backup-");
+        for (EtcdSetting setting : EtcdSetting.all()) {
             boolean setByHarness =
-                    row[0].endsWith("-urls") || row[0].equals("data-dir") || row[0].equals("initial-cluster");
-            boolean notApplicable = row[0].equals("version") || row[4].equals("ignored") || row[2].isEmpty();
-            boolean keyOnly = row[0].equals(row[3]) && row[0].contains(".");
-            if (!quorateOnly && !setByHarness && !notApplicable && !keyOnly) {
-                flags.add("--" + row[0] + "=" + row[2]);
+                    setting.flag().endsWith("-urls") || setting.flag().equals("initial-cluster");
+            if (!setByHarness
+                    && !List.of("-", "version").contains(setting.flag())
+                    && !setting.fallback().isEmpty()) {
+                flags.add("--" + setting.flag() + "=" + setting.fallback());
             }
         }
         assertThat(flags).hasSizeGreaterThan(60);
@@ -175,17 +169,6 @@ class ProcessContractIT {
                     .allMatch(line -> line.contains("--max-snapshots is deprecated in 3.6")
                             || line.contains("--v2-deprecation is deprecated")
                             || line.contains("simple token is not cryptographically signed"));
-        }
-    }
-
-    private static List<String[]> flagTable() throws IOException {
-        InputStream table =
-                Objects.requireNonNull(ServerProcess.class.getResourceAsStream("/dev/quorate/dist/flags.tsv"));
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(table, StandardCharsets.UTF_8))) {
-            return lines.lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .map(line -> line.split("\t", -1))
-                    .toList();
         }
     }
 

@@ -25,8 +25,18 @@ final class PeerTransports {
                 known.stream().filter(provider -> provider.name().equals(name)).findFirst();
         if (found.isEmpty() && !known.isEmpty()) {
             throw new BootException("peer transport " + name + " is not known; there are: "
-                    + known.stream().map(PeerTransportProvider::name).sorted().collect(Collectors.joining(", ")));
+                    + known.stream().map(PeerTransportProvider::name).sorted().collect(Collectors.joining(", "))
+                    + remedy(name));
         }
         return found;
+    }
+
+    /** Returns the end of a message that names the artifact of a transport; empty if it is not one of Quorate. */
+    static String remedy(String name) {
+        return switch (name) {
+            case "http" -> "; add quorate-transport-vertx-http to the class path";
+            case "grpc" -> "; add quorate-transport-grpc to the class path";
+            default -> "";
+        };
     }
 }

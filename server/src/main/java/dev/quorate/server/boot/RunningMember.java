@@ -30,6 +30,7 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.MonitoringConfig;
 import dev.quorate.server.config.SocketConfig;
@@ -196,6 +197,11 @@ public final class RunningMember implements AutoCloseable {
      */
     @API(status = API.Status.INTERNAL)
     public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
+        try {
+            ConfigRules.check(config);
+        } catch (IllegalArgumentException e) {
+            throw new BootException(FailureText.of(e), e);
+        }
         RunningMember running = new RunningMember(config, metrics, discardV2Data);
         try {
             DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
@@ -401,7 +407,8 @@ public final class RunningMember implements AutoCloseable {
             throw new BootException("no other member can be reached: "
                     + (config.peers().listenUrls().isEmpty()
                             ? "no URL to listen on for peers was given"
-                            : "no peer transport is on the class path"));
+                            : "no peer transport is on the class path"
+                                    + PeerTransports.remedy(config.peers().transport())));
         }
         others.forEach(other -> peers.transport().addPeer(other.id(), other.peerUrls()));
         LOG.atInfo()

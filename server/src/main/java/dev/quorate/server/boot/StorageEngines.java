@@ -2,14 +2,19 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.server.config.MemberConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /** The storage engines on the class path. */
 @API(status = API.Status.INTERNAL)
 public final class StorageEngines {
+    private static final Set<String> MODULES = Set.of("bbolt", "h2", "rocksdb");
+
     private StorageEngines() {}
 
     /**
@@ -30,6 +35,13 @@ public final class StorageEngines {
                         + known.stream()
                                 .map(StorageEngineProvider::name)
                                 .sorted()
-                                .collect(Collectors.joining(", "))));
+                                .collect(Collectors.joining(", "))
+                        + (MODULES.contains(name) ? "; add quorate-storage-" + name + " to the class path" : "")));
+    }
+
+    /** Returns a configuration with the engine that has written its data directory, if the directory has a store. */
+    public static MemberConfig detect(MemberConfig config) {
+        Optional<String> stored = DataDir.storedEngine(config.storage().dataDir());
+        return stored.isEmpty() ? config : config.withStorage(storage -> storage.withEngine(stored.get()));
     }
 }

@@ -2,7 +2,8 @@
 /**
  * Configuration of a member, in groups of related settings.
  *
- * <p>Starting points: {@link dev.quorate.server.config.MemberConfig}.
+ * <p>Starting points: {@link dev.quorate.server.config.MemberConfig}; {@link dev.quorate.server.config.ConfigRules} for
+ * its rules; {@link dev.quorate.server.config.text} for its flags.
  *
  * <p>Values only: nothing here opens a file or a connection. A setting is declared once, in its group; the parts of a
  * member receive the group and not a copy of its values.

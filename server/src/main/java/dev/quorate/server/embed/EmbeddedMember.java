@@ -14,14 +14,22 @@ import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.JvmMemory;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.text.MemberFlags;
+import dev.quorate.server.config.text.TextSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -67,23 +75,24 @@ public final class EmbeddedMember implements AutoCloseable {
     }
 
     /**
-     * Configures a member that keeps its data in memory and creates no files.
+     * Configures a member that keeps its data in memory and creates no files. It cannot be part of a cluster with other
+     * members, because it would forget its vote and its log at a restart.
      *
      * @return a builder
      */
     public static Builder inMemory() {
-        return new Builder("memory");
+        return new Builder("memory", null);
     }
 
     /**
-     * Configures a member with a data directory. The storage engine is {@code h2}, unless {@link Builder#storage}
-     * selects another one.
+     * Configures a member with a data directory. Unless {@link Builder#storage} selects an engine, an existing
+     * directory keeps its own, and a new one gets {@code h2}.
      *
      * @param directory the data directory, created if it does not exist; only one member can use it at a time
      * @return a builder
      */
     public static Builder on(Path directory) {
-        return new Builder("h2").configure(config -> config.withStorage(storage -> storage.withDataDir(directory)));
+        return new Builder("h2", directory);
     }
 
     /**
@@ -191,7 +200,7 @@ public final class EmbeddedMember implements AutoCloseable {
      * Returns a future that completes when the member serves requests. In a cluster, this requires that a majority of
      * the members run.
      *
-     * @return fails with a {@link dev.quorate.server.boot.BootException} if the member fails or is closed before
+     * @return fails with a {@link BootException} if the member fails or is closed before
      */
     public CompletableFuture<Void> ready() {
         return member.ready();
@@ -218,12 +227,18 @@ public final class EmbeddedMember implements AutoCloseable {
 
     /** Configures a member. The defaults are those of etcd. Not thread-safe. */
     public static final class Builder {
+        /** Stands for no data directory. */
+        private static final Path UNUSED = Path.of("in-memory.etcd");
+
         private MemberConfig config;
         private @Nullable Metrics metrics;
         private boolean discardV2Data;
+        private boolean engineChosen;
 
-        private Builder(String engine) {
-            config = MemberConfig.DEFAULTS.withStorage(storage -> storage.withEngine(engine));
+        private Builder(String engine, @Nullable Path directory) {
+            config = MemberConfig.DEFAULTS.withStorage(
+                    storage -> storage.withEngine(engine).withDataDir(directory == null ? UNUSED : directory));
+            engineChosen = directory == null;
         }
 
         /**
@@ -237,7 +252,45 @@ public final class EmbeddedMember implements AutoCloseable {
          * @return this builder
          */
         public Builder configure(UnaryOperator<MemberConfig> change) {
+            String engine = config.storage().engine();
             config = change.apply(config);
+            engineChosen |= !config.storage().engine().equals(engine);
+            return this;
+        }
+
+        /**
+         * Changes settings by the names of the server's flags, for example:
+         *
+         * <pre>{@code
+         * builder.settings(Map.of("election-timeout", "5000", "auto-compaction-retention", "1h"))
+         * }</pre>
+         *
+         * @param values by the name of the flag, without dashes; each as it is written on the command line
+         * @return this builder
+         * @throws InvalidSettingException if a name is not that of a member's setting, or a value is invalid
+         */
+        public Builder settings(Map<String, String> values) {
+            return apply(TextSettings.of(values));
+        }
+
+        /**
+         * Changes the settings that a configuration file of the server names. All others stay, so the member opens only
+         * the ports that the file or this builder names. Keys of the process, such as {@code log-level}, are ignored
+         * with a warning. This requires {@code org.snakeyaml:snakeyaml-engine} on the class path.
+         *
+         * @param file the YAML file
+         * @return this builder
+         * @throws InvalidSettingException if the file cannot be read, or a value is invalid
+         */
+        public Builder configFile(Path file) {
+            return apply(TextSettings.read(file));
+        }
+
+        private Builder apply(TextSettings settings) {
+            MemberFlags.Result result = settings.resultFor(config);
+            config = result.config();
+            engineChosen |= settings.names().contains("storage");
+            discardV2Data |= result.discardsV2Data();
             return this;
         }
 
@@ -254,10 +307,12 @@ public final class EmbeddedMember implements AutoCloseable {
         /**
          * Selects the storage engine.
          *
-         * @param name {@code h2}, {@code memory}, or {@code rocksdb} if its module is on the class path
+         * @param name {@code h2} or {@code memory}; {@code rocksdb} or {@code bbolt} with {@code quorate-storage-NAME}
+         *     on the class path
          * @return this builder
          */
         public Builder storage(String name) {
+            engineChosen = true;
             return configure(now -> now.withStorage(storage -> storage.withEngine(name)));
         }
 
@@ -408,7 +463,7 @@ public final class EmbeddedMember implements AutoCloseable {
          * members run; to start several members from one thread, {@link #launch} them.
          *
          * @return the running member; the caller closes it
-         * @throws dev.quorate.server.boot.BootException if the member cannot start
+         * @throws BootException if the member cannot start
          */
         public EmbeddedMember start() {
             return new EmbeddedMember(run().awaitReady());
@@ -419,7 +474,7 @@ public final class EmbeddedMember implements AutoCloseable {
          * ready}.
          *
          * @return the running member; the caller closes it
-         * @throws dev.quorate.server.boot.BootException if the member cannot start
+         * @throws BootException if the member cannot start
          */
         public EmbeddedMember launch() {
             return new EmbeddedMember(run());
@@ -427,11 +482,46 @@ public final class EmbeddedMember implements AutoCloseable {
 
         private RunningMember run() {
             Metrics receiver = metrics;
-            MemberConfig complete = withGuestBudget(withOwnUrls(config));
+            MemberConfig complete = withGuestBudget(withOwnUrls(withStore()));
             if (receiver == null) {
                 receiver = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
             }
             return RunningMember.launch(complete, receiver, discardV2Data);
+        }
+
+        /** Completes the engine and the directory, and explains a contradiction in terms of this builder. */
+        private MemberConfig withStore() {
+            String engine = config.storage().engine();
+            Path directory = config.storage().dataDir();
+            if (!engineChosen) {
+                return StorageEngines.detect(config);
+            } else if (directory.equals(UNUSED)) {
+                return withoutDirectory();
+            }
+            List<String> stored = DataDir.storedEngines(directory);
+            if (stored.size() == 1
+                    && !stored.contains(engine)
+                    && StorageEngines.named(engine).durable()) {
+                throw new BootException("data dir " + directory + " holds a store of " + stored.get(0) + ", not of "
+                        + engine + ": select no engine, or run \"quoratectl storage convert --data-dir=" + directory
+                        + " --to=" + engine + "\"");
+            }
+            return config;
+        }
+
+        private MemberConfig withoutDirectory() {
+            String engine = config.storage().engine();
+            if (StorageEngines.named(engine).durable()) {
+                throw new BootException("storage " + engine
+                        + " needs a data directory: use EmbeddedMember.on(directory)" + " in place of inMemory()");
+            }
+            // Only self-signed certificates are written. They go to the default directory, unless a member owns that.
+            Path usual = StorageConfig.DEFAULTS.dataDir();
+            boolean writes =
+                    config.clients().tls().auto() || config.peers().tls().auto();
+            return writes && DataDir.storedEngines(usual).isEmpty()
+                    ? config.withStorage(storage -> storage.withDataDir(usual))
+                    : config;
         }
 
         /** The other half of the heap is for the embedding program. */

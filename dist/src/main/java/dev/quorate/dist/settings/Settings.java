@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.settings;
+
+import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.config.ClientConfig;
+import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.ConsensusConfig;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.MaintenanceConfig;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.PeerConfig;
+import dev.quorate.server.config.ServiceConfig;
+import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.text.FileSettings;
+import dev.quorate.server.config.text.MemberFlags;
+import dev.quorate.server.config.text.Setting;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apiguardian.api.API;
+
+/**
+ * Settings of the server from the command line, the environment or a configuration file.
+ *
+ * <p>As in etcd, flags and environment variables are ignored when there is a configuration file. Without one, it is an
+ * error to set both a flag and its environment variable. Invalid settings cause an {@link InvalidSettingException}.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Settings {
+    /**
+     * Variables that are not settings. Many container images set the first. etcd requires the second on unsupported
+     * CPUs.
+     */
+    private static final Set<String> SPECIAL_VARIABLES = Set.of("ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH");
+
+    private final Declarations flags;
+    private final Map<String, String> given = new HashMap<>();
+    private final boolean fromFile;
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * Collects the values.
+     *
+     * @param flags the result of {@link #declared}
+     * @param line values of the command line, by name
+     */
+    public Settings(Declarations flags, Map<String, String> line, Map<String, String> environment) {
+        this.flags = flags;
+        String file = line.getOrDefault("config-file", environment.getOrDefault("ETCD_CONFIG_FILE", ""));
+        fromFile = !file.isEmpty();
+        if (fromFile) {
+            given.putAll(FileSettings.read(flags, Path.of(file), warnings));
+        } else {
+            given.putAll(line);
+            addEnvironment(environment);
+        }
+    }
+
+    /** Returns the declarations of all settings of the server, with its defaults. */
+    public static Declarations declared() {
+        Declarations flags = new Declarations();
+        MemberFlags.read(flags, defaults(MemberConfig.DEFAULTS.name()));
+        ProcessFlags.read(flags);
+        return flags;
+    }
+
+    /** Unlike an embedded member, the server listens by default. The launcher can select another default engine. */
+    private static MemberConfig defaults(String name) {
+        List<String> clientUrls = List.of("http://localhost:2379");
+        List<String> peerUrls = PeerConfig.DEFAULTS.advertiseUrls();
+        return new MemberConfig(
+                MemberConfig.DEFAULTS.name(),
+                StorageConfig.DEFAULTS
+                        .withEngine(System.getProperty("quorate.storage", StorageConfig.DEFAULTS.engine()))
+                        .withDataDir(Path.of(name + ".etcd")),
+                ClusterConfig.DEFAULTS.withInitialMembers(
+                        Optional.of(InitialCluster.of(MemberConfig.DEFAULTS.name(), peerUrls))),
+                ClientConfig.DEFAULTS.withListenUrls(clientUrls).withAdvertiseUrls(clientUrls),
+                PeerConfig.DEFAULTS.withListenUrls(peerUrls),
+                ConsensusConfig.DEFAULTS,
+                ServiceConfig.DEFAULTS,
+                MaintenanceConfig.DEFAULTS);
+    }
+
+    private void addEnvironment(Map<String, String> environment) {
+        Map<String, Setting> byVariable = new HashMap<>();
+        for (Setting flag : flags.all()) {
+            for (String variable : flag.variables()) {
+                byVariable.put(variable, flag);
+            }
+        }
+        byVariable.keySet().removeAll(SPECIAL_VARIABLES);
+        environment.forEach((variable, value) -> {
+            Setting flag = byVariable.get(variable);
+            if (flag == null) {
+                if (variable.startsWith("ETCD_") && !SPECIAL_VARIABLES.contains(variable)) {
+                    warnings.add("unrecognized environment variable " + variable); // the value may be a secret
+                }
+            } else if (given.containsKey(flag.name())) {
+                throw new InvalidSettingException(
+                        "conflicting environment variable is shadowed by corresponding command-line flag"
+                                + " (either unset environment variable or disable flag): " + variable);
+            } else if (!value.isEmpty()) {
+                flag.check(value, variable);
+                given.put(flag.name(), value);
+            }
+        });
+    }
+
+    /** Returns the text of a setting, or of its default. */
+    String get(String name) {
+        return given.getOrDefault(name, flags.get(name).defaultText());
+    }
+
+    /** Checks and returns the settings of the process. They are needed first, because they start the log. */
+    public ProcessFlags process() {
+        Declarations in = new Declarations(given);
+        ProcessFlags process = ProcessFlags.read(in);
+        warnings.addAll(in.warnings());
+        return process;
+    }
+
+    /** Checks and returns the settings of the member. */
+    public MemberFlags.Result member() {
+        Declarations in = new Declarations(given);
+        MemberFlags.Result read =
+                MemberFlags.read(in, defaults(given.getOrDefault("data-dir", "").isEmpty() ? get("name") : ""));
+        MemberConfig config = given.containsKey("storage") ? read.config() : StorageEngines.detect(read.config());
+        ConfigRules.check(config);
+        ConfigRules.refuseIf(
+                given.containsKey("listen-client-urls") && !given.containsKey("advertise-client-urls") && !fromFile,
+                "--advertise-client-urls is required when --listen-client-urls is set explicitly");
+        warnings.addAll(in.warnings());
+        return new MemberFlags.Result(config, read.discardsV2Data(), read.gates());
+    }
+
+    /** Returns the warnings so far, which include those of {@link #process} and {@link #member}. */
+    public List<String> warnings() {
+        return warnings;
+    }
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.warmup;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.client.grpc.GrpcChannel;
+import dev.quorate.client.grpc.GrpcSettings;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.MemberConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends requests to a temporary member before the server starts. Disabled by default.
+ *
+ * <p>The build uses it to record the classes of the request path in the class-data archive. It can also compile this
+ * code before the first client connects, see the system property {@code quorate.warmup.millis}.
+ *
+ * <p>The temporary member listens on a random port of the loopback interface and has its own metrics. It is in memory,
+ * unless {@code quorate.warmup.storage} names another storage engine, whose classes the archive should contain, too.
+ * With {@code quorate.warmup.members} greater than 1 it belongs to a cluster of temporary members, so that the archive
+ * also contains the classes that connect members; that needs another engine than {@code memory}.
+ */
+@API(status = API.Status.INTERNAL)
+public final class WarmUp {
+    private static final int KEYS = 1000;
+    private static final int BURST = 32;
+
+    private WarmUp() {}
+
+    /**
+     * Sends requests for a limited time. A failure is only logged, since the server works without warm-up.
+     *
+     * @param millis duration; 0 disables the warm-up
+     * @return number of responses
+     */
+    public static long run(long millis) {
+        if (millis <= 0) {
+            return 0;
+        }
+        List<AutoCloseable> parts = new ArrayList<>();
+        try {
+            for (MemberConfig config : members(Integer.getInteger("quorate.warmup.members", 1))) {
+                parts.add(RunningMember.launch(config));
+            }
+            RunningMember member = ((RunningMember) parts.get(0)).awaitReady();
+            RemoteServices client = RemoteServices.create(
+                    member.clientUrls(), url -> new GrpcChannel(url, GrpcSettings.DEFAULTS), RemoteSettings.defaults());
+            parts.add(client);
+            CompletableFuture<Void> created = new CompletableFuture<>();
+            WatchStream watch = client.watches().open(() -> created.complete(null));
+            watch.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("warm"))));
+            created.orTimeout(10, TimeUnit.SECONDS).join();
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            end.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+            return load(client.kv(), watch, end);
+        } catch (IOException | BootException | CompletionException e) {
+            LoggerFactory.getLogger(WarmUp.class).debug("warm-up failed", e);
+            return 0;
+        } finally {
+            Thread cleaner = new Thread(() -> close(parts), "quorate-warm-up");
+            cleaner.setDaemon(true);
+            cleaner.start();
+        }
+    }
+
+    private static List<MemberConfig> members(int count) throws IOException {
+        String engine = System.getProperty("quorate.warmup.storage", "memory");
+        SortedMap<String, List<String>> peers = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            peers.put("warm-up-" + i, List.of("http://127.0.0.1:" + freePort()));
+        }
+        List<MemberConfig> members = new ArrayList<>();
+        peers.forEach((name, urls) -> {
+            MemberConfig alone = MemberConfig.DEFAULTS
+                    .withName(name)
+                    .withStorage(storage -> storage.withEngine(engine).withDataDir(Path.of("unused-by-" + name)))
+                    .withClients(clients -> clients.withListenUrls(List.of("http://127.0.0.1:0")));
+            members.add(
+                    count == 1
+                            ? alone
+                            : alone.withPeers(peer -> peer.withListenUrls(urls).withAdvertiseUrls(urls))
+                                    .withCluster(cluster ->
+                                            cluster.withInitialMembers(Optional.of(new InitialCluster(peers)))));
+        });
+        return members;
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static long load(Kv kv, WatchStream watch, Future<?> end) {
+        Bytes value = Bytes.wrap(new byte[256]);
+        long answered = 0;
+        do {
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            for (int i = 0; i < BURST; i++) {
+                Bytes key = Bytes.utf8("warm" + (answered + i) * 7919 % KEYS);
+                calls.add(kv.put(PutRequest.of(key, value)));
+                calls.add(kv.range(RangeRequest.of(key)));
+            }
+            calls.forEach(CompletableFuture::join);
+            answered += calls.size();
+            while (watch.poll() != null) {
+                // the member sends further events only if these are read
+            }
+        } while (!end.isDone());
+        return answered;
+    }
+
+    private static void close(List<AutoCloseable> parts) {
+        for (int i = parts.size() - 1; i >= 0; i--) {
+            try {
+                parts.get(i).close();
+            } catch (Exception e) {
+                LoggerFactory.getLogger(WarmUp.class).debug("cannot close the temporary member", e);
+            }
+        }
+    }
+}

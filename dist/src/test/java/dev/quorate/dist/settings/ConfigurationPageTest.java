@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.server.config.text.FeatureGate;
+import dev.quorate.server.config.text.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Generates the tables of {@code docs/configuration.md} from the declarations. */
+class ConfigurationPageTest {
+    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final String COMMAND =
+            "mvn -B -pl dist -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.record=true";
+    private static final String MARK = "<!-- The rest is generated: " + COMMAND + " -->\n";
+
+    @Test
+    void listsTheDeclaredSettings() throws IOException {
+        String page = Files.readString(PAGE);
+        assertThat(page).contains(MARK);
+        String expected = page.substring(0, page.indexOf(MARK)) + MARK + tables();
+        if (Boolean.getBoolean("docs.record")) {
+            Files.writeString(PAGE, expected);
+        }
+        assertThat(Files.readAllLines(PAGE))
+                .as("docs/configuration.md is out of date; run %s", COMMAND)
+                .containsExactlyElementsOf(expected.lines().toList());
+    }
+
+    private static String tables() {
+        StringBuilder text = new StringBuilder();
+        Usage.groups(Settings.declared()).forEach((title, settings) -> {
+            text.append("\n## " + title + "\n\n| Flag | Type | Default | Meaning |\n| --- | --- | --- | --- |\n");
+            settings.forEach(setting -> text.append(row(setting)));
+        });
+        text.append("\n## Feature gates\n\n| Gate | Default | Meaning |\n| --- | --- | --- |\n");
+        for (FeatureGate gate : FeatureGate.values()) {
+            text.append(
+                    "| `" + gate.text() + "` | `" + gate.isEnabled(Map.of()) + "` | " + gate.description() + " |\n");
+        }
+        return text.toString();
+    }
+
+    private static String row(Setting setting) {
+        String key = setting.key().isEmpty()
+                ? " No key."
+                : setting.key().equals(setting.name()) ? "" : " Key: `" + setting.key() + "`.";
+        String variables = setting.variables().stream()
+                .skip(1)
+                .map(name -> " Also `" + name + "`.")
+                .collect(Collectors.joining());
+        return "| " + (setting.isKeyOnly() ? "only the key `" : "`--") + setting.name() + "` | " + type(setting) + " | "
+                + (setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`") + " | "
+                + (setting.effect() == Setting.Effect.SERVED ? "" : "**No effect.** ") + setting.description() + key
+                + variables + " |\n";
+    }
+
+    private static String type(Setting setting) {
+        return switch (setting.type()) {
+            case BOOL -> "boolean";
+            case INT, UINT, UINT32 -> "integer";
+            case DURATION -> "duration";
+            case STRINGS -> "list";
+            case URLS -> "URLs";
+            case STRING, ORIGINS, GATES, CHOICE, CHOICES -> "text";
+        };
+    }
+}

@@ -1,0 +1,389 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.security.CertificateRules;
+import dev.quorate.api.security.TlsSettings;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.MaintenanceConfig;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.text.FeatureGate;
+import dev.quorate.server.config.text.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingsTest {
+    private final Declarations flags = Settings.declared();
+
+    private Settings of(Map<String, String> line, Map<String, String> environment) {
+        return new Settings(flags, line, environment);
+    }
+
+    @Test
+    void hasEveryFlagKeyAndDefaultOfEtcd() throws IOException {
+        MemberConfig defaults = of(Map.of(), Map.of()).member().config();
+        assertThat(EtcdSetting.all()).hasSizeGreaterThan(120).allSatisfy(etcd -> {
+            Setting ours = flags.get(etcd.flag().equals("-") ? etcd.key() : etcd.flag());
+            assertThat(ours.isKeyOnly()).isEqualTo(etcd.flag().equals("-"));
+            assertThat(ours.key()).isEqualTo(etcd.key().equals("-") ? "" : etcd.key());
+            if (!ours.isKeyOnly() && !ours.name().equals("listen-client-urls")) { // which needs a second flag
+                Settings settings =
+                        of(CommandLine.ofServer(flags, List.of("--" + etcd.flag() + "=" + etcd.fallback())), Map.of());
+                assertThat(settings.member().config()).isEqualTo(defaults);
+                assertThat(settings.process()).isEqualTo(of(Map.of(), Map.of()).process());
+            }
+        });
+    }
+
+    @Test
+    void readsVariables() {
+        assertThat(of(Map.of(), Map.of("ETCD_NAME", "a", "QUORATE_STORAGE", "h2"))
+                        .get("name"))
+                .isEqualTo("a");
+    }
+
+    @Test
+    void refusesAFlagAndItsVariableTogether() {
+        assertThatThrownBy(() -> of(Map.of("name", "b"), Map.of("ETCD_NAME", "a")))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("shadowed by corresponding command-line flag");
+    }
+
+    @Test
+    void warnsOfUnknownVariablesWithoutTheirValues() {
+        assertThat(of(Map.of(), Map.of("ETCD_ROOT_PASSWORD", "secret")).warnings())
+                .containsExactly("unrecognized environment variable ETCD_ROOT_PASSWORD");
+    }
+
+    /** Many container images set it. */
+    @Test
+    void ignoresTheVariableOfTheVersion() {
+        assertThat(of(Map.of(), Map.of("ETCD_VERSION", "v3.7.1")).get("version"))
+                .isEqualTo("false");
+    }
+
+    private Settings ofFile(Path folder, String text) throws IOException {
+        Path file = Files.writeString(folder.resolve("c.yaml"), text);
+        return of(Map.of("config-file", file.toString()), Map.of());
+    }
+
+    /** Expected results were observed with etcd 3.7.1 and the same files. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        pre-vote: no                       | pre-vote               | false
+        pre-vote: On                       | pre-vote               | true
+        heartbeat-interval: 0x20           | heartbeat-interval     | 32
+        heartbeat-interval: 040            | heartbeat-interval     | 32
+        heartbeat-interval: 08             | heartbeat-interval     | 8
+        heartbeat-interval: 5_0            | heartbeat-interval     | 50
+        heartbeat-interval: +50            | heartbeat-interval     | 50
+        heartbeat-interval: 1e1            | heartbeat-interval     | 10
+        heartbeat-interval: ~              | heartbeat-interval     | 100
+        grpc-keepalive-timeout: 8.5e9      | grpc-keepalive-timeout | 8500000000ns
+        {name: a, name: b}                 | name                   | b
+        NAME: a                            | name                   | a
+        name: 2001-01-02                   | name                   | 2001-01-02
+        {x: &a {name: q}, name: p, <<: *a} | name                   | q
+        log-outputs: [stdout, stderr]      | log-outputs            | stdout,stderr
+        nonsense: {a: b}                   | name                   | default
+        """)
+    void readsFilesLikeEtcd(String text, String name, String value, @TempDir Path folder) throws IOException {
+        assertThat(ofFile(folder, text).get(name)).isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pre-vote: \"yes\"",
+                "heartbeat-interval: 1.5",
+                "heartbeat-interval: \"100\"",
+                "heartbeat-interval: -1",
+                "grpc-keepalive-timeout: 5s",
+                "name: 007",
+                "name: yes",
+                "log-outputs: stderr",
+                "initial-cluster-state: maybe",
+                "listen-client-urls: nonsense",
+                "- a",
+                "text",
+            })
+    void refusesValuesOfAnotherType(String text, @TempDir Path folder) {
+        assertThatThrownBy(() -> ofFile(folder, text)).isInstanceOf(InvalidSettingException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Client-Transport-Security: {crl-file: x}",
+                "client-transport-security: {crl-file: x}",
+                "peer-transport-security: {trusted-ca: x}",
+                "PeerTLSInfo: {CRLFile: x}",
+            })
+    void refusesKeysOfSecuritySectionsThatHaveNoEffect(String text, @TempDir Path folder) {
+        assertThatThrownBy(() -> ofFile(folder, text).member())
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageMatching("(?i).*(tlsinfo|transport-security).*");
+    }
+
+    @Test
+    void warnsOfDeprecatedSettingsLikeEtcd() {
+        Settings settings = of(Map.of("max-snapshots", "5", "v2-deprecation", "gone"), Map.of());
+        settings.member();
+        assertThat(settings.warnings())
+                .containsExactly(
+                        "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.",
+                        "--v2-deprecation is deprecated and scheduled for removal in v3.8."
+                                + " The default value is enforced, ignoring user input.");
+    }
+
+    @Test
+    void ignoresFlagsAndVariablesIfThereIsAConfigFile(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("c.yaml"), "name: filed\nstorage: memory\ngrpc-keepalive-min-time: 7000000000\n");
+        Settings settings = of(Map.of("config-file", file.toString(), "name", "flagged"), Map.of("ETCD_STORAGE", "h2"));
+        assertThat(settings.get("name")).isEqualTo("filed");
+        assertThat(settings.get("storage")).isEqualTo("memory");
+        assertThat(settings.get("grpc-keepalive-min-time")).isEqualTo("7000000000ns");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsFilesAsWindowsSavesThem(String encoding, @TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("c"), "\ufeffname: café\r\npre-vote: no".getBytes(encoding));
+        Settings settings = of(Map.of("config-file", file.toString()), Map.of());
+        assertThat(List.of(settings.get("name"), settings.get("pre-vote"))).containsExactly("café", "false");
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @Test
+    void namesLineAndCauseOfAFaultInAFile(@TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("c"), "name: a\n# café\n\n\n".getBytes("windows-1252"));
+        assertThatThrownBy(() -> of(Map.of("config-file", file.toString()), Map.of()))
+                .hasMessageContaining("line 2: the byte 0xe9 is not valid UTF-8");
+        assertThatThrownBy(() -> ofFile(folder, "name: a\nquota-backend-bytes: \"4294967296\""))
+                .hasMessageEndingWith(
+                        "(line 2) must be an integer, but is the string \"4294967296\"; remove the quotes");
+        assertThatThrownBy(() -> ofFile(folder, "name:\u00a0a\ncors: b")).hasMessageContaining("no-break spaces");
+        assertThatThrownBy(() -> ofFile(folder, "name: a\ncors: &a [*a]"))
+                .hasMessageEndingWith("line 2: an anchor contains itself");
+    }
+
+    @Test
+    void warnsOfPartsOfAFileThatEtcdIgnores(@TempDir Path folder) throws IOException {
+        assertThat(ofFile(folder, "name: a\ndata_dir: d\nname: b\n---\nname: c\n")
+                        .warnings())
+                .containsExactly(
+                        "name is set twice in the configuration file (lines 1 and 3); only one of the values is used",
+                        "the configuration file has several YAML documents; only the first is read",
+                        "unknown key data_dir in the configuration file (line 2) is ignored");
+        assertThat(ofFile(folder, "").warnings()).singleElement().asString().contains("has no settings");
+        assertThat(ofFile(folder, "---\nname: a\n---\n").warnings()).isEmpty();
+    }
+
+    @Test
+    void reportsAMissingFile() {
+        assertThatThrownBy(() -> of(Map.of("config-file", "/nonexistent.yaml"), Map.of()))
+                .hasMessage("open /nonexistent.yaml: no such file or directory");
+    }
+
+    @Test
+    void refusesTwoSourcesOfTheInitialMembers() {
+        Map<String, String> dns = Map.of("discovery-srv", "example.com");
+        assertThatCode(() -> of(dns, Map.of()).member()).doesNotThrowAnyException();
+        assertThatThrownBy(() ->
+                        of(dns, Map.of("ETCD_INITIAL_CLUSTER", "a=http://b:1")).member())
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith("multiple discovery or bootstrap flags are set.");
+    }
+
+    @Test
+    void requiresAdvertiseUrlsForCustomListenUrls() {
+        assertThatThrownBy(() -> of(Map.of("listen-client-urls", "http://127.0.0.1:1"), Map.of())
+                        .member())
+                .hasMessage("--advertise-client-urls is required when --listen-client-urls is set explicitly");
+        assertThatCode(() -> of(
+                                Map.of(
+                                        "listen-client-urls", "http://127.0.0.1:1",
+                                        "advertise-client-urls", "http://127.0.0.1:1"),
+                                Map.of())
+                        .member())
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void derivesTheInitialClusterFromTheName() {
+        assertThat(of(Map.of("name", "a", "initial-advertise-peer-urls", "http://h:1,http://h:2"), Map.of())
+                        .member()
+                        .config()
+                        .cluster()
+                        .initialMembers()
+                        .orElseThrow())
+                .hasToString("a=http://h:1,a=http://h:2");
+        assertThat(of(Map.of("initial-advertise-peer-urls", "http://h:1"), Map.of())
+                        .member()
+                        .config()
+                        .cluster()
+                        .initialMembers()
+                        .orElseThrow())
+                .hasToString("default=http://localhost:2380");
+    }
+
+    @Test
+    void allowsTheMemoryEngineOnlyForASingleMember() {
+        assertThatThrownBy(() -> of(
+                                Map.of(
+                                        "storage", "memory",
+                                        "initial-cluster", "default=http://h:1,b=http://h:2"),
+                                Map.of())
+                        .member())
+                .hasMessageContaining("--storage=memory keeps nothing")
+                .hasMessageContaining("--initial-cluster");
+        assertThatThrownBy(() -> of(Map.of("storage", "memory", "initial-cluster-state", "existing"), Map.of())
+                        .member())
+                .hasMessageContaining("--initial-cluster-state=existing");
+    }
+
+    @Test
+    void readsRulesForCertificates(@TempDir Path folder) throws IOException {
+        MemberConfig fromFlags = of(
+                        Map.of(
+                                "client-crl-file",
+                                "a",
+                                "peer-crl-file",
+                                "b",
+                                "client-cert-allowed-hostname",
+                                "c,d",
+                                "peer-cert-allowed-cn",
+                                "e",
+                                "peer-skip-client-san-verification",
+                                "true",
+                                "tls-min-version",
+                                "TLS1.3"),
+                        Map.of())
+                .member()
+                .config();
+        TlsSettings clients = fromFlags.clients().tls().settings();
+        TlsSettings peers = fromFlags.peers().tls().settings();
+        assertThat(clients.files().crlFile()).isEqualTo("a");
+        assertThat(clients.rules()).isEqualTo(new CertificateRules(false, List.of(), List.of("c", "d"), true));
+        assertThat(peers.files().crlFile()).isEqualTo("b");
+        assertThat(peers.rules()).isEqualTo(new CertificateRules(false, List.of("e"), List.of(), false));
+        assertThat(peers.protocols().versions()).containsExactly("TLSv1.3");
+
+        MemberConfig fromFile = ofFile(
+                        folder,
+                        "client-transport-security: {allowed-cn: [good, better], skip-client-san-verification: true}")
+                .member()
+                .config();
+        assertThat(fromFile.clients().tls().settings().rules())
+                .isEqualTo(new CertificateRules(false, List.of("good", "better"), List.of(), false));
+    }
+
+    @Test
+    void configuresClientAndPeerTls() {
+        Settings settings = of(Map.of("cert-file", "a", "key-file", "b", "peer-auto-tls", "true"), Map.of());
+        settings.member();
+        assertThat(settings.member().config().clients().tls().settings().files().certFile())
+                .isEqualTo("a");
+        assertThat(settings.member().config().clients().tls().auto()).isFalse();
+        assertThat(settings.member().config().peers().tls().auto()).isTrue();
+    }
+
+    @Test
+    void warnsOfFlagsWithoutEffectByName() {
+        Settings settings = of(Map.of("enable-pprof", "true"), Map.of());
+        settings.process();
+        assertThat(settings.warnings())
+                .containsExactly(
+                        "--enable-pprof has no effect on the Java virtual machine; docs/maintenance.md names the"
+                                + " alternative");
+    }
+
+    @Test
+    void configuresChecksAndBackups() {
+        MaintenanceConfig config = of(
+                        Map.of(
+                                "feature-gates", "CompactHashCheck=true",
+                                "corrupt-check-time", "1h",
+                                "backup-dir", "/backups",
+                                "metrics", "extensive",
+                                "bootstrap-defrag-threshold-megabytes", "3"),
+                        Map.of("QUORATE_BACKUP_RETENTION", "5"))
+                .member()
+                .config()
+                .maintenance();
+        assertThat(config.corruption())
+                .isEqualTo(new CorruptionConfig(false, Duration.ofHours(1), Duration.ofMinutes(1)));
+        assertThat(config.backup())
+                .isEqualTo(new BackupConfig(Optional.of(Path.of("/backups")), Duration.ofHours(6), 5));
+        assertThat(config.monitoring().callHistograms()).isTrue();
+        assertThat(config.defragmentationBytes()).isEqualTo(3 << 20);
+        assertThat(of(Map.of(), Map.of()).member().config().maintenance()).isEqualTo(MaintenanceConfig.DEFAULTS);
+    }
+
+    @Test
+    void enablesAllGatesOfAStage() {
+        Settings settings = of(Map.of("feature-gates", "AllAlpha=true,CompactHashCheck=false"), Map.of());
+        assertThat(FeatureGate.INITIAL_CORRUPT_CHECK.isEnabled(settings.member().gates()))
+                .isTrue();
+        assertThat(FeatureGate.COMPACT_HASH_CHECK.isEnabled(settings.member().gates()))
+                .isFalse();
+        assertThat(FeatureGate.FAST_LEASE_KEEP_ALIVE.isEnabled(
+                        of(Map.of(), Map.of()).member().gates()))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "http://localhost:1 | ''",
+                "http://0.0.0.0:1,http://[::]:1,http://127.0.0.1:1,http://[::1]:1 | ''",
+                "http://m1.example.com:1,http://10.0.0.7:1,http://[2001:db8::1]:1 | 10.0.0.7",
+                "http://[2001:db8::1]:1,http://z.example.com:1 | 2001:db8::1"
+            })
+    void takesTheLocalAddressFromThePeerUrls(String urls, String address) {
+        Map<String, String> given = Map.of("initial-advertise-peer-urls", urls);
+        assertThat(of(given, Map.of()).member().config().peers().sockets().localAddress())
+                .isEmpty();
+        Settings settings = of(given, Map.of("ETCD_FEATURE_GATES", "SetMemberLocalAddr=true"));
+        assertThat(settings.member().config().peers().sockets().localAddress()).isEqualTo(address);
+    }
+
+    @Test
+    void takesTheMemoryBudgetFromItsFlagOrVariable() {
+        Map<String, String> variable = Map.of("QUORATE_MEMORY_BUDGET_BYTES", "50000000");
+        assertThat(memoryBytes(Map.of(), Map.of())).isZero();
+        assertThat(memoryBytes(Map.of(), variable)).isEqualTo(50_000_000);
+        assertThat(memoryBytes(Map.of("memory-budget-bytes", "5000000000"), Map.of()))
+                .isEqualTo(5_000_000_000L);
+    }
+
+    private long memoryBytes(Map<String, String> flags, Map<String, String> variables) {
+        return of(flags, variables).member().config().service().memoryBytes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup-interval,0s", "backup-retention,0"})
+    void refusesBackupsThatCannotBeKept(String name, String value) {
+        assertThatThrownBy(() -> of(Map.of(name, value), Map.of()).member())
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining("must be >0");
+    }
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.config;
+
+import dev.quorate.api.discovery.DiscoverySettings;
+import dev.quorate.api.platform.DurationText;
+import dev.quorate.api.url.MemberUrl;
+import java.time.Duration;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * Rules that every member checks before it starts. They refuse a configuration that cannot work or is unsafe.
+ *
+ * <p>The messages are those of etcd 3.7.1: {@code Validate} in {@code server/embed/config.go}. The member checks the
+ * initial cluster later, and only if it has no log.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ConfigRules {
+    /** Message for more than one source of the initial members. */
+    public static final String SEVERAL_SOURCES = "multiple discovery or bootstrap flags are set. Choose one of"
+            + " \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"";
+
+    private ConfigRules() {}
+
+    /** Throws an {@link InvalidSettingException} for the first rule that a configuration breaks. */
+    public static void check(MemberConfig config) {
+        checkClientPorts(config.clients(), false);
+        checkDiscovery(config.cluster().discovery());
+        checkHosts("initial-advertise-peer-urls", config.peers().advertiseUrls(), "\"host:port\"");
+        checkHosts(
+                "advertise-client-urls",
+                config.clients().advertiseUrls(),
+                "in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"");
+        checkTimes(config.consensus().heartbeatMillis(), config.consensus().electionMillis());
+        if (config.maintenance().backup().folder().isPresent()) {
+            checkBackups(config.maintenance().backup());
+        }
+        if (config.storage().engine().equals("memory")) {
+            checkMemory(config.cluster());
+        }
+    }
+
+    /** Throws an {@link InvalidSettingException} if a condition holds. */
+    public static void refuseIf(boolean wrong, String message) {
+        if (wrong) {
+            throw new InvalidSettingException(message);
+        }
+    }
+
+    /**
+     * Refuses an address that is given for both gRPC and HTTP.
+     *
+     * @param portZero whether to refuse port 0 too, as etcd does, although the system would choose two ports
+     */
+    public static void checkClientPorts(ClientConfig clients, boolean portZero) {
+        for (String text : clients.httpSettings().urls()) {
+            MemberUrl http = MemberUrl.parse(text);
+            for (String other : clients.listenUrls()) {
+                refuseIf(
+                        (portZero || http.port() != 0)
+                                && MemberUrl.parse(other).address().equals(http.address()),
+                        "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url " + text);
+            }
+        }
+    }
+
+    /** Returns the number of places in which a member would look for its cluster. */
+    public static int sources(DiscoverySettings discovery) {
+        return (discovery.url().isEmpty() ? 0 : 1)
+                + (discovery.domain().isEmpty() ? 0 : 1)
+                + (discovery.endpoints().isEmpty() ? 0 : 1);
+    }
+
+    private static void checkDiscovery(DiscoverySettings discovery) {
+        refuseIf(sources(discovery) > 1, SEVERAL_SOURCES);
+        refuseIf(
+                discovery.token().isEmpty() != discovery.endpoints().isEmpty(),
+                "both --discovery-token and --discovery-endpoints must be set");
+    }
+
+    private static void checkHosts(String flag, List<String> urls, String form) {
+        for (String text : urls) {
+            MemberUrl url = MemberUrl.parse(text);
+            refuseIf(
+                    !url.isUnix() && url.host().isEmpty(),
+                    "--" + flag + " \"" + String.join(",", urls) + "\" must be " + form + " (unexpected empty host ("
+                            + url + "))");
+        }
+    }
+
+    private static void checkTimes(long heartbeat, long election) {
+        refuseIf(heartbeat <= 0, "--heartbeat-interval must be >0 (set to " + heartbeat + "ms)");
+        refuseIf(election <= 0, "--election-timeout must be >0 (set to " + election + "ms)");
+        refuseIf(
+                heartbeat > election / 5,
+                "--election-timeout[" + election + "ms] should be at least as 5 times as --heartbeat-interval["
+                        + heartbeat + "ms]");
+    }
+
+    /** Refuses a schedule that keeps no backup or leaves no time between two. */
+    public static void checkBackups(BackupConfig backup) {
+        refuseIf(backup.retention() <= 0, "--backup-retention must be >0 (set to " + backup.retention() + ")");
+        if (backup.interval().compareTo(Duration.ofMillis(1)) < 0) {
+            throw new InvalidSettingException(
+                    "--backup-interval must be >0 (set to " + DurationText.format(backup.interval()) + ")");
+        }
+    }
+
+    /** A member that has lost its vote and its log must not restart with the same id. */
+    private static void checkMemory(ClusterConfig cluster) {
+        refuseIf(
+                sources(cluster.discovery()) > 0,
+                "--storage=memory keeps nothing: it cannot join a cluster through discovery");
+        String reason = "--storage=memory keeps nothing, and a member that forgets must not come back under its id: ";
+        refuseIf(
+                cluster.initialState() == ClusterConfig.State.EXISTING,
+                reason + "it cannot join a cluster (--initial-cluster-state=existing)");
+        refuseIf(
+                cluster.initialMembers().isPresent()
+                        && cluster.initialMembers().get().members().size() > 1,
+                reason + "--initial-cluster may name one member only");
+    }
+}

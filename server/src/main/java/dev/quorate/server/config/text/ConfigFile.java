@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.config.text;
+
+import dev.quorate.api.platform.GoText;
+import dev.quorate.server.config.InvalidSettingException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.ConstructNode;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.schema.Schema;
+
+/**
+ * Reads the YAML of a configuration file as etcd does: YAML 1.1, in which {@code yes} is a boolean and {@code 040} is
+ * an octal number; the last of several equal keys wins.
+ *
+ * <p>Sources: {@code resolve.go} and {@code decode.go} of go.yaml.in/yaml/v2, which etcd 3.7.1 uses.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ConfigFile {
+    private static final Set<String> TRUE =
+            Set.of("y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON");
+    private static final Set<String> FALSE =
+            Set.of("n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF");
+    private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");
+    private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
+    private static final String MERGE = "<<";
+    private static final int DEPTH_MAX = 32;
+    private static final int ALIAS_CHARS_MAX = 100_000;
+
+    private ConfigFile() {}
+
+    /**
+     * Reads the first document of a file.
+     *
+     * @param text the file
+     * @return texts, booleans, {@link BigDecimal}, lists and maps by key, in the order of the keys; empty for an empty
+     *     file
+     * @throws IllegalArgumentException if the text is not YAML, or not a mapping
+     */
+    public static Map<String, Object> parse(String text) {
+        Iterator<Node> documents = documents(text);
+        if (!documents.hasNext()) {
+            return Map.of();
+        }
+        Node root = documents.next();
+        spend(root, ALIAS_CHARS_MAX + 4L * text.length()); // without aliases, a character makes fewer than 4 units
+        if (valueOf(root) == null) {
+            return Map.of();
+        }
+        if (root instanceof MappingNode mapping) {
+            return entries(mapping);
+        }
+        throw new IllegalArgumentException("not a list of keys and values");
+    }
+
+    /**
+     * Subtracts the size of a value with its aliases expanded from a budget: one unit for each node and character.
+     * Returns the rest.
+     */
+    private static long spend(Node node, long budget) {
+        refuseCycle(node);
+        long rest = budget - 1;
+        if (node instanceof MappingNode mapping) {
+            for (NodeTuple entry : mapping.getValue()) {
+                rest = spend(entry.getValueNode(), spend(entry.getKeyNode(), rest));
+            }
+        } else if (node instanceof SequenceNode sequence) {
+            for (Node each : sequence.getValue()) {
+                rest = spend(each, rest);
+            }
+        } else {
+            rest -= ((ScalarNode) node).getValue().length();
+        }
+        if (rest < 0) {
+            throw new IllegalArgumentException("aliases make the file too large");
+        }
+        return rest;
+    }
+
+    private static Iterator<Node> documents(String text) {
+        LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
+        refuseDeepNesting(settings, text);
+        return new Compose(settings).composeAllFromString(text).iterator();
+    }
+
+    /** The library builds its tree by recursion, without a limit. */
+    private static void refuseDeepNesting(LoadSettings settings, String text) {
+        int depth = 0;
+        try {
+            for (Event event : new Parse(settings).parseString(text)) {
+                if (event instanceof CollectionEndEvent) {
+                    depth--;
+                } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
+                    throw new IllegalArgumentException(
+                            "lists and maps are nested deeper than " + DEPTH_MAX + " levels");
+                }
+            }
+        } catch (YamlEngineException e) {
+            // Reported when the tree is built, unless it is in a later document.
+        }
+    }
+
+    /**
+     * Locates the keys of a file that {@link #parse} has accepted.
+     *
+     * @param warnings receives each part of the file that has no effect: a repeated key, a further document
+     * @return line by key; a key in a section is {@code section.key}, and case is ignored
+     */
+    static Map<String, Integer> lines(String text, Consumer<String> warnings) {
+        Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Iterator<Node> documents = documents(text);
+        if (documents.hasNext()) {
+            locate("", documents.next(), lines, warnings);
+        }
+        boolean further = false;
+        try {
+            while (!further && documents.hasNext()) {
+                further = !documents.next().getTag().equals(Tag.NULL);
+            }
+        } catch (YamlEngineException e) { // etcd does not read that far
+            further = true;
+        }
+        if (further) {
+            warnings.accept("the configuration file has several YAML documents; only the first is read");
+        }
+        return lines;
+    }
+
+    private static void locate(String section, Node node, Map<String, Integer> lines, Consumer<String> warnings) {
+        for (NodeTuple entry : node instanceof MappingNode mapping ? mapping.getValue() : List.<NodeTuple>of()) {
+            String key = section + ((ScalarNode) entry.getKeyNode()).getValue();
+            int line = lineOf(entry.getKeyNode());
+            Integer earlier = lines.put(key, line);
+            if (earlier != null && !key.endsWith(MERGE)) {
+                warnings.accept(key + " is set twice in the configuration file (lines " + earlier + " and " + line
+                        + "); only one of the values is used");
+            }
+            locate(key + ".", entry.getValueNode(), lines, earlier == null ? warnings : ignored -> {});
+        }
+    }
+
+    private static int lineOf(Node node) {
+        return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
+    }
+
+    private static Map<String, Object> entries(MappingNode node) {
+        Map<String, Object> entries = new TreeMap<>();
+        for (NodeTuple entry : node.getValue()) {
+            if (!(entry.getKeyNode() instanceof ScalarNode key)) {
+                throw new IllegalArgumentException("a key is a list or a map");
+            }
+            if (key.getValue().equals(MERGE)) {
+                merge(entries, entry.getValueNode());
+                continue;
+            }
+            Object value = valueOf(entry.getValueNode());
+            if (value == null) {
+                entries.remove(key.getValue());
+            } else {
+                entries.put(key.getValue(), value);
+            }
+        }
+        return entries;
+    }
+
+    private static void refuseCycle(Node node) {
+        if (node.isRecursive()) {
+            throw new IllegalArgumentException("line " + lineOf(node) + ": an anchor contains itself");
+        }
+    }
+
+    private static void merge(Map<String, Object> target, Node source) {
+        if (source instanceof MappingNode mapping) {
+            target.putAll(entries(mapping));
+        } else if (source instanceof SequenceNode sequence) {
+            for (int i = sequence.getValue().size() - 1; i >= 0; i--) { // for equal keys, the first map has precedence
+                merge(target, sequence.getValue().get(i));
+            }
+        } else {
+            throw new IllegalArgumentException("map merge requires map or sequence of maps as the value");
+        }
+    }
+
+    private static @Nullable Object valueOf(Node node) {
+        if (node instanceof MappingNode mapping) {
+            return entries(mapping);
+        }
+        if (node instanceof SequenceNode sequence) {
+            List<Object> values = new ArrayList<>();
+            for (Node each : sequence.getValue()) {
+                Object value = valueOf(each);
+                values.add(value == null ? "" : value);
+            }
+            return values;
+        }
+        String text = ((ScalarNode) node).getValue();
+        Tag tag = node.getTag();
+        if (tag.equals(Tag.NULL)) {
+            return null;
+        } else if (tag.equals(Tag.BOOL)) {
+            return TRUE.contains(text);
+        } else if (tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) {
+            return number(text);
+        }
+        return text;
+    }
+
+    /** Reads a number with underscores anywhere. Floating-point numbers are rounded to 64 bits, as in Go. */
+    private static BigDecimal number(String text) {
+        String digits = text.replace("_", "");
+        BigInteger integer = GoText.integer(digits, 0);
+        if (integer != null && integer.bitLength() <= Long.SIZE) {
+            return new BigDecimal(integer);
+        }
+        if (!FLOAT.matcher(digits).matches() || Double.isInfinite(Double.parseDouble(digits))) {
+            throw new IllegalArgumentException("cannot decode `" + text + "` as a number");
+        }
+        return BigDecimal.valueOf(Double.parseDouble(digits));
+    }
+
+    /**
+     * Returns a value in the format of a flag. Types are those of etcd: numbers are not accepted as strings, durations
+     * are nanoseconds.
+     *
+     * @param place position of the key, for the message
+     */
+    static String textOf(Setting setting, Object value, String place) {
+        String expected;
+        switch (setting.type()) {
+            case BOOL -> {
+                if (value instanceof Boolean) {
+                    return value.toString();
+                }
+                expected = "true or false";
+            }
+            case UINT, UINT32, INT, DURATION -> {
+                if (value instanceof BigDecimal number
+                        && number.stripTrailingZeros().scale() <= 0) {
+                    return number.toBigInteger() + (setting.type() == Setting.Type.DURATION ? "ns" : "");
+                }
+                expected = setting.type() == Setting.Type.DURATION ? "an integer of nanoseconds" : "an integer";
+            }
+            case STRINGS -> {
+                if (value instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
+                    return list.stream().map(String.class::cast).collect(Collectors.joining(","));
+                }
+                expected = "a list of strings";
+            }
+            default -> {
+                if (value instanceof String text) {
+                    return text;
+                }
+                expected = "a string (in quotes if it looks like a number or a boolean)";
+            }
+        }
+        boolean quoted = value instanceof String text
+                && setting.type() != Setting.Type.STRINGS
+                && !new GoSchema().resolve(text, true).equals(Tag.STR)
+                && !text.isEmpty();
+        throw new InvalidSettingException(setting.key() + " in the configuration file" + place + " must be "
+                + expected + ", but is " + (value instanceof String ? "the string \"" + value + "\"" : value)
+                + (quoted ? "; remove the quotes" : ""));
+    }
+
+    /** Types of scalars without quotes and without a tag. */
+    private static final class GoSchema implements Schema, ScalarResolver {
+        @Override
+        public ScalarResolver getScalarResolver() {
+            return this;
+        }
+
+        @Override
+        public Map<Tag, ConstructNode> getSchemaTagConstructors() {
+            return Map.of();
+        }
+
+        @Override
+        public Tag resolve(String value, Boolean plain) {
+            if (!plain) {
+                return Tag.STR;
+            } else if (NULL.contains(value)) {
+                return Tag.NULL;
+            } else if (TRUE.contains(value) || FALSE.contains(value)) {
+                return Tag.BOOL;
+            }
+            String digits = value.replace("_", "");
+            boolean number = "-+0123456789.".indexOf(value.charAt(0)) >= 0
+                    && (GoText.integer(digits, 0) != null
+                            || FLOAT.matcher(digits).matches());
+            return number ? Tag.INT : Tag.STR;
+        }
+    }
+}

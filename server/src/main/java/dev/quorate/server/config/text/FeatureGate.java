@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.config.text;
+
+import dev.quorate.api.platform.Metrics;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import org.apiguardian.api.API;
+
+/**
+ * Feature gates of {@code --feature-gates}. The first two set all gates of their stage that are not set themselves.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/features/etcd_features.go}.
+ */
+@API(status = API.Status.INTERNAL)
+public enum FeatureGate {
+    ALL_ALPHA("AllAlpha", Stage.ALPHA, "Enables all alpha gates that are not set."),
+    ALL_BETA("AllBeta", Stage.BETA, "Enables all beta gates that are not set."),
+    STOP_GRPC_SERVICE_ON_DEFRAG(
+            "StopGRPCServiceOnDefrag",
+            Stage.ALPHA,
+            "The gRPC health service reports `NOT_SERVING` during a defragmentation."),
+    INITIAL_CORRUPT_CHECK(
+            "InitialCorruptCheck", Stage.ALPHA, "A starting member compares its keys with those of its peers."),
+    COMPACT_HASH_CHECK("CompactHashCheck", Stage.ALPHA, "The leader compares the hashes of the members' compactions."),
+    TXN_MODE_WRITE_WITH_SHARED_BUFFER(
+            "TxnModeWriteWithSharedBuffer", Stage.BETA, "No effect: transactions copy no write buffer."),
+    LEASE_CHECKPOINT(
+            "LeaseCheckpoint",
+            Stage.ALPHA,
+            "The remaining time of leases is replicated, so a new leader does not reset it."),
+    LEASE_CHECKPOINT_PERSIST(
+            "LeaseCheckpointPersist", Stage.ALPHA, "Requires `LeaseCheckpoint`, and adds nothing to it."),
+    SET_MEMBER_LOCAL_ADDR(
+            "SetMemberLocalAddr", Stage.ALPHA, "Connections to peers start from the member's advertised IP address."),
+    FAST_LEASE_KEEP_ALIVE(
+            "FastLeaseKeepAlive", Stage.BETA, "The leader renews a known lease without waiting for unapplied entries."),
+    PRIORITY_REQUEST(
+            "PriorityRequest",
+            Stage.ALPHA,
+            "Leases are revoked even while the member is too far behind for other writes.");
+
+    private enum Stage {
+        ALPHA,
+        BETA
+    }
+
+    private final String text;
+    private final Stage stage;
+    private final String description;
+
+    FeatureGate(String text, Stage stage, String description) {
+        this.text = text;
+        this.stage = stage;
+        this.description = description;
+    }
+
+    static Optional<FeatureGate> named(String name) {
+        return Arrays.stream(values()).filter(gate -> gate.text.equals(name)).findFirst();
+    }
+
+    /** Returns the name in {@code --feature-gates}. */
+    public String text() {
+        return text;
+    }
+
+    /** Returns the stage and the effect, in whole sentences. */
+    public String description() {
+        return (stage == Stage.ALPHA ? "Alpha. " : "Beta. ") + description;
+    }
+
+    /** Returns whether the gate is enabled, given the gates that are set. Those of the stage beta are by default. */
+    public boolean isEnabled(Map<String, Boolean> given) {
+        return isEnabled(given, stage == Stage.BETA && this != ALL_BETA);
+    }
+
+    boolean isEnabled(Map<String, Boolean> given, boolean now) {
+        FeatureGate all = stage == Stage.ALPHA ? ALL_ALPHA : ALL_BETA;
+        return given.getOrDefault(text, now || given.getOrDefault(all.text, false));
+    }
+
+    /** Registers a metric for each gate. */
+    public static void register(Metrics metrics, Map<String, Boolean> given) {
+        for (FeatureGate gate : values()) {
+            int enabled = gate.isEnabled(given) ? 1 : 0;
+            metrics.gauge(
+                    "etcd_server_feature_enabled",
+                    "Whether or not a feature is enabled. 1 is enabled, 0 is not.",
+                    () -> enabled,
+                    "name",
+                    gate.text,
+                    "stage",
+                    gate.stage.name());
+        }
+    }
+}

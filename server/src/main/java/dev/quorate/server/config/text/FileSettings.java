@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.config.text;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.UserText;
+import dev.quorate.server.config.InvalidSettingException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apiguardian.api.API;
+
+/** Finds the declared settings in a configuration file. The case of keys is ignored, as in etcd. */
+@API(status = API.Status.INTERNAL)
+public final class FileSettings {
+    /** Sections whose unknown keys are errors, because ignoring them could disable TLS or client authentication. */
+    private static final Set<String> SECURITY_SECTIONS =
+            Set.of("client-transport-security", "peer-transport-security", "clienttlsinfo", "peertlsinfo");
+
+    private final Map<String, Setting> byKey = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, String> values = new LinkedHashMap<>();
+    private final List<String> warnings;
+
+    private FileSettings(Declarations declared, List<String> warnings) {
+        this.warnings = warnings;
+        for (Setting setting : declared.all()) {
+            byKey.put(setting.key(), setting);
+        }
+        byKey.remove("");
+    }
+
+    /**
+     * Reads a file.
+     *
+     * @param warnings receives each part of the file that has no effect
+     * @return checked values by the name of their setting, written as in flags
+     * @throws InvalidSettingException if the file cannot be read, or a value is malformed
+     */
+    public static Map<String, String> read(Declarations declared, Path file, List<String> warnings) {
+        FileSettings found = new FileSettings(declared, warnings);
+        Map<String, Object> entries = found.parse(file);
+        if (entries.isEmpty()) {
+            warnings.add("the configuration file " + file + " has no settings; all have their default values");
+        }
+        found.addTree("", entries);
+        return found.values;
+    }
+
+    private Map<String, Object> parse(Path file) {
+        String text = "";
+        try {
+            text = UserText.readAll(file);
+            Map<String, Object> entries = ConfigFile.parse(text);
+            lines.putAll(ConfigFile.lines(text, warnings::add));
+            return entries;
+        } catch (NoSuchFileException e) {
+            throw new InvalidSettingException("open " + file + ": no such file or directory");
+        } catch (AccessDeniedException e) {
+            throw new InvalidSettingException("open " + file + ": permission denied");
+        } catch (IOException e) {
+            throw new InvalidSettingException("open " + file + ": " + e.getMessage());
+        } catch (NoClassDefFoundError e) {
+            throw new InvalidSettingException("no YAML parser is on the class path to read " + file
+                    + ": add org.snakeyaml:snakeyaml-engine (" + e.getMessage() + " is missing)");
+        } catch (RuntimeException e) {
+            throw new InvalidSettingException("error converting YAML to JSON: " + file + ": " + e.getMessage()
+                    + (text.contains("\u00a0") ? "; replace the no-break spaces by spaces" : ""));
+        }
+    }
+
+    private void addTree(String section, Map<?, ?> entries) {
+        entries.forEach((name, value) -> {
+            String key = section + name;
+            Setting setting = byKey.get(key);
+            if (setting != null) {
+                values.put(setting.name(), checked(setting, ConfigFile.textOf(setting, value, place(setting.key()))));
+            } else if (SECURITY_SECTIONS.contains(
+                    section.toLowerCase(Locale.ROOT).replace(".", ""))) {
+                throw new InvalidSettingException("unknown key " + key + " in the configuration file" + place(key));
+            } else if (value instanceof Map<?, ?> nested) {
+                addTree(key + ".", nested);
+            } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
+                throw new InvalidSettingException(key + " in the configuration file must be a section");
+            } else { // etcd ignores it, so files with keys of other versions must start
+                warnings.add("unknown key " + key + " in the configuration file" + place(key) + " is ignored");
+            }
+        });
+    }
+
+    private String place(String key) {
+        return lines.containsKey(key) ? " (line " + lines.get(key) + ")" : "";
+    }
+
+    private static String checked(Setting setting, String text) {
+        if (setting.type() == Setting.Type.CHOICES || (setting.type() == Setting.Type.CHOICE && text.isEmpty())) {
+            return setting.defaultText(); // as etcd, which ignores the first and completes the second
+        }
+        try {
+            setting.check(text);
+            return text;
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingException(
+                    switch (setting.type()) {
+                        case URLS -> "unexpected error setting up " + setting.key() + ": " + e.getMessage();
+                        case GATES -> FailureText.of(e);
+                        case CHOICE -> "unexpected clusterState \"" + text + "\"";
+                        default -> "invalid value \"" + text + "\" for " + setting.key() + ": " + e.getMessage();
+                    });
+        }
+    }
+}
