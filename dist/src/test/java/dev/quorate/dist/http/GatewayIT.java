@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +59,8 @@ class GatewayIT {
     private static final Pattern SYNTAX_ERROR = Pattern.compile(
             "(?<=\"message\":\")(?:invalid JSON: |invalid character "
                     + "|(?:proto: )?unexpected EOF|proto: syntax error [^\"]*invalid escape code)(?:[^\"\\\\]++|\\\\.)*+");
+
+    private static final Pattern MEMBERS = Pattern.compile("(?<=\"members\":\\[)\\{.*\\}(?=\\])");
 
     @TempDir
     static Path work;
@@ -136,7 +140,23 @@ class GatewayIT {
             String masked = DIFFERENT
                     .matcher(SYNTAX_ERROR.matcher(compact).replaceAll("syntax error"))
                     .replaceAll("?");
+            if (path.startsWith("cluster/")) {
+                return maskEffectsOfMemberIds(masked);
+            }
             return path.equals("maintenance/hash") ? masked.replaceAll("\"hash\":\\d+", "\"hash\":?") : masked;
+        }
+
+        /**
+         * The id of a new member depends on the current second. It decides the order of the members, and whether a
+         * repeated addition is refused for its id or for its URLs.
+         */
+        private static String maskEffectsOfMemberIds(String body) {
+            return MEMBERS.matcher(body)
+                    .replaceAll(members -> Matcher.quoteReplacement(
+                            Arrays.stream(members.group().split("(?<=\\}),"))
+                                    .sorted()
+                                    .collect(Collectors.joining(","))))
+                    .replace("member ID already exist", "Peer URLs already exists");
         }
     }
 
