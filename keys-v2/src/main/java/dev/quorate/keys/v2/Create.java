@@ -5,7 +5,6 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a file or directory that does not exist.
@@ -34,11 +33,7 @@ record Create(NodePath path, Content content, long ownLease, long nowMillis) imp
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public KeyEvent event(TxnResponse response, long revision) {
         Node node = content.directory()
                 ? MakeDirectory.made(path, content, ownLease, revision, nowMillis)
                 : Nodes.written(path, content.value(), ownLease, revision, revision);

@@ -62,7 +62,7 @@ record CreateInOrder(
     private CompletableFuture<KeyEvent> attempt(long number, Surroundings above, int attempt) {
         Create create = new Create(path(number), content, ownLease, nowMillis);
         return permissions.execute(request(create, above)).thenCompose(done -> {
-            KeyEvent event = create.result(done, above);
+            KeyEvent event = create.result(done);
             if (event != null) {
                 if (number > event.index()) {
                     state.lastInOrder.accumulateAndGet(number, Math::max);

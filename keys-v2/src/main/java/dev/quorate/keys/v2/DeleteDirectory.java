@@ -10,7 +10,6 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a directory.
@@ -47,11 +46,7 @@ record DeleteDirectory(Level known, boolean recursive) implements Write {
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public KeyEvent event(TxnResponse response, long revision) {
         return new KeyEvent(
                 Action.DELETE,
                 Node.deleted(path(), true, revision, known.directoryIndex()),

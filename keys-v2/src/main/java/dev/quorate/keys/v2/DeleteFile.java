@@ -8,7 +8,6 @@ import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a file. The directories above it remain, even if a v3 client has created the file without them.
@@ -40,11 +39,7 @@ record DeleteFile(NodePath path, Condition condition, Action action, Directories
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public KeyEvent event(TxnResponse response, long revision) {
         KeyValue file = deleted(response.responses().get(0)).get(0);
         List<KeyValue> replaced = deleted(response.responses().get(1));
         Node before = Nodes.file(file, replaced.isEmpty() ? 0 : replaced.get(0).modRevision());

@@ -416,7 +416,7 @@ public final class KeySpace {
 
     private CompletableFuture<KeyEvent> execute(Write write, Surroundings above, int attempt) {
         return permissions.execute(write.request(above)).thenCompose(done -> {
-            KeyEvent event = write.result(done, above);
+            KeyEvent event = write.result(done);
             if (event != null) {
                 return CompletableFuture.completedFuture(event);
             }

@@ -47,11 +47,7 @@ record MakeDirectory(NodePath path, Content content, long ownLease, long nowMill
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public @Nullable KeyEvent event(TxnResponse response, long revision) {
         TxnResponse made = (TxnResponse) response.responses().get(0);
         Node before = null;
         if (made.succeeded()) {

@@ -9,7 +9,6 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes a file that exists, and keeps its created index.
@@ -32,11 +31,7 @@ record ReplaceFile(NodePath path, Content content, Condition condition, Action a
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public KeyEvent event(TxnResponse response, long revision) {
         KeyValue previous =
                 Objects.requireNonNull(((PutResponse) response.responses().get(0)).prevKv());
         KeyValue replaced = Place.single(response.responses().get(1));

@@ -9,7 +9,6 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a file, whether or not it exists.
@@ -38,11 +37,7 @@ record SetFile(NodePath path, Content content, long ownLease, boolean besideDire
     }
 
     @Override
-    public @Nullable KeyEvent result(TxnResponse response, Surroundings above) {
-        if (!response.succeeded()) {
-            return null;
-        }
-        long revision = response.header().revision();
+    public KeyEvent event(TxnResponse response, long revision) {
         KeyValue previous = ((PutResponse) response.responses().get(1)).prevKv();
         if (previous == null) {
             return new KeyEvent(

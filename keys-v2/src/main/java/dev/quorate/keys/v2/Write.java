@@ -17,8 +17,15 @@ interface Write {
     TxnRequest request(Surroundings above);
 
     /** Returns the event of an executed transaction; null if its conditions did not hold and nothing was changed. */
+    default @Nullable KeyEvent result(TxnResponse response) {
+        return response.succeeded() ? event(response, response.header().revision()) : null;
+    }
+
+    /**
+     * Returns the event of a transaction that has succeeded at a revision; null if its nested conditions did not hold.
+     */
     @Nullable
-    KeyEvent result(TxnResponse response, Surroundings above);
+    KeyEvent event(TxnResponse response, long revision);
 
     /**
      * Returns the write to try next, after this one has changed nothing.
