@@ -287,14 +287,10 @@ public final class MvccStore {
      *
      * @param request the request, checked by {@code TxnChecks.checkStream}
      * @param targetBytes approximate size of a page; etcd uses its request size limit
+     * @param pageBytesMax a page ends once it has reached this size
      * @return the pages; each one is read when it is requested
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
-    public RangeStream rangeStream(RangeRequest request, long targetBytes) {
-        return rangeStream(request, targetBytes, Long.MAX_VALUE);
-    }
-
-    /** Reads a range in pages that end once they have reached a size. */
     public RangeStream rangeStream(RangeRequest request, long targetBytes, long pageBytesMax) {
         return new PagedRangeStream(this, request, targetBytes, pageBytesMax);
     }

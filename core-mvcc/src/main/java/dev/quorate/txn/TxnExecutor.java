@@ -62,14 +62,10 @@ public final class TxnExecutor {
      *
      * @param view the state to read
      * @param request the request
+     * @param memory counts the response
      * @return the response
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
-    public static TxnResponse read(ReadView view, TxnRequest request) {
-        return read(view, request, ResponseMemory.UNLIMITED);
-    }
-
-    /** Executes a read-only transaction, and counts the response in an account. */
     public static TxnResponse read(ReadView view, TxnRequest request, ResponseMemory memory) {
         Decision decision = Decision.of(view, request);
         decision.check(view, put -> {});
@@ -83,15 +79,11 @@ public final class TxnExecutor {
      *
      * @param writer the writer of the store
      * @param request the request, checked by {@link TxnChecks}
+     * @param memory counts the response; has no effect on the changes
      * @return the response
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV}, {@code COMPACTED}, {@code LEASE_NOT_FOUND} or
      *     {@code KEY_NOT_FOUND}
      */
-    public static TxnResponse write(MvccWriter writer, TxnRequest request) {
-        return write(writer, request, ResponseMemory.UNLIMITED);
-    }
-
-    /** Executes a transaction, and counts the response in an account. The account has no effect on the changes. */
     public static TxnResponse write(MvccWriter writer, TxnRequest request, ResponseMemory memory) {
         ReadView view = writer.view();
         Decision decision = Decision.of(view, request);

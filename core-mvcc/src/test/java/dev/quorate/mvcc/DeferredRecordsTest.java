@@ -90,7 +90,7 @@ class DeferredRecordsTest {
     }
 
     private Bytes readWhole(TxnRequest request) {
-        return whole(fixture.store.read(view -> TxnExecutor.read(view, request)));
+        return whole(fixture.store.read(view -> TxnExecutor.read(view, request, ResponseMemory.UNLIMITED)));
     }
 
     private void compact() {
@@ -181,7 +181,8 @@ class DeferredRecordsTest {
 
         assertThat(memory.isDropped()).isFalse();
         assertThat(rest(KvResponseParts.encode(response)))
-                .isEqualTo(whole(filled().apply(writer -> TxnExecutor.write(writer, change()))));
+                .isEqualTo(
+                        whole(filled().apply(writer -> TxnExecutor.write(writer, change(), ResponseMemory.UNLIMITED))));
     }
 
     @Test
@@ -192,7 +193,7 @@ class DeferredRecordsTest {
         StoreFixture follower = filled();
 
         fixture.apply(writer -> TxnExecutor.write(writer, change(), memory));
-        unlimited.apply(writer -> TxnExecutor.write(writer, change()));
+        unlimited.apply(writer -> TxnExecutor.write(writer, change(), ResponseMemory.UNLIMITED));
         TxnResponse unsent = follower.apply(writer -> TxnExecutor.write(writer, change(), ResponseMemory.DROPPED));
 
         assertThat(memory.isDropped()).isTrue();

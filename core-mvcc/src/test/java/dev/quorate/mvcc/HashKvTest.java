@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.HashKvResponse;
@@ -56,7 +57,8 @@ class HashKvTest {
                                 PutRequest.of(Bytes.utf8("a"), Bytes.utf8("6")),
                                 PutRequest.of(Bytes.utf8("d"), Bytes.utf8("7")),
                                 DeleteRangeRequest.of(KeyRange.single(Bytes.utf8("c")))),
-                        List.of())));
+                        List.of()),
+                ResponseMemory.UNLIMITED));
         assertHash(5, 1125682900L, -1, 5);
         assertHash(6, 1755817298L, -1, 6);
         assertHash(7, 1960999259L, -1, 7);

@@ -297,7 +297,7 @@ class MvccStoreTest {
         for (int i = 0; i < 100; i++) {
             fixture.put(String.format(Locale.ROOT, "k%03d", i), "v");
         }
-        RangeStream stream = fixture.store.rangeStream(RangeRequest.of(ALL), 1 << 20);
+        RangeStream stream = fixture.store.rangeStream(RangeRequest.of(ALL), 1 << 20, Long.MAX_VALUE);
         fixture.put("k", "later, and first by name");
         fixture.put("k0500", "later");
         List<Integer> sizes = new ArrayList<>();
@@ -392,7 +392,7 @@ class MvccStoreTest {
         for (int i = 0; i < 30; i++) {
             fixture.put(String.format(Locale.ROOT, "k%03d", i), "v");
         }
-        RangeStream stream = fixture.store.rangeStream(RangeRequest.of(ALL), 1 << 20);
+        RangeStream stream = fixture.store.rangeStream(RangeRequest.of(ALL), 1 << 20, Long.MAX_VALUE);
         assertThat(stream.next()).isNotNull();
         long revision = fixture.put("k", "v");
         fixture.apply(writer -> writer.compact(new CompactionRequest(revision, false)));
@@ -401,7 +401,7 @@ class MvccStoreTest {
 
     private List<RangeResponse> pages(RangeRequest request, long targetBytes) {
         List<RangeResponse> pages = new ArrayList<>();
-        RangeStream stream = fixture.store.rangeStream(request, targetBytes);
+        RangeStream stream = fixture.store.rangeStream(request, targetBytes, Long.MAX_VALUE);
         for (RangeResponse page = stream.next(); page != null; page = stream.next()) {
             pages.add(page);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.KeyRange;
@@ -91,7 +92,7 @@ class StoreModelTest {
                 return "";
             });
             if ("".equals(refused)) {
-                assertThat(outcome(() -> TxnExecutor.write(writer, txn)))
+                assertThat(outcome(() -> TxnExecutor.write(writer, txn, ResponseMemory.UNLIMITED)))
                         .as(txn.toString())
                         .isEqualTo(outcome(() -> model.txn(txn)));
             }

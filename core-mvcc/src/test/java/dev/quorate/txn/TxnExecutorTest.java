@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
@@ -131,7 +132,8 @@ class TxnExecutorTest {
                 List.of(version("a", 1)),
                 List.of(put("c", "3")),
                 List.of(put("d", "4").withLease(99), at("a", 9)));
-        assertThat(fixture.apply(writer -> TxnExecutor.write(writer, request)).succeeded())
+        assertThat(fixture.apply(writer -> TxnExecutor.write(writer, request, ResponseMemory.UNLIMITED))
+                        .succeeded())
                 .isTrue();
     }
 
@@ -206,17 +208,20 @@ class TxnExecutorTest {
     @Test
     void executesReadOnlyTransactionOnPublishedView() {
         TxnRequest request = new TxnRequest(List.of(version("a", 1)), List.of(range("a", ""), at("b", 3)), List.of());
-        TxnResponse response = fixture.store.read(view -> TxnExecutor.read(view, request));
+        TxnResponse response = fixture.store.read(view -> TxnExecutor.read(view, request, ResponseMemory.UNLIMITED));
         assertThat(response.succeeded()).isTrue();
         assertThat(response.header().revision()).isEqualTo(3);
         assertThat(response.responses()).hasSize(2);
-        assertThatThrownBy(() -> fixture.store.read(view -> TxnExecutor.read(view, txn(at("a", 4)))))
+        assertThatThrownBy(() ->
+                        fixture.store.read(view -> TxnExecutor.read(view, txn(at("a", 4)), ResponseMemory.UNLIMITED)))
                 .hasMessage(EtcdError.FUTURE_REV.text());
     }
 
     private boolean holds(Compare compare) {
         TxnRequest request = new TxnRequest(List.of(compare), List.of(), List.of());
-        return fixture.store.read(view -> TxnExecutor.read(view, request)).succeeded();
+        return fixture.store
+                .read(view -> TxnExecutor.read(view, request, ResponseMemory.UNLIMITED))
+                .succeeded();
     }
 
     private void assertRejected(EtcdError error, RequestOp... ops) {
@@ -233,7 +238,7 @@ class TxnExecutorTest {
     }
 
     private TxnResponse write(RequestOp... ops) {
-        return fixture.apply(writer -> TxnExecutor.write(writer, txn(ops)));
+        return fixture.apply(writer -> TxnExecutor.write(writer, txn(ops), ResponseMemory.UNLIMITED));
     }
 
     private static TxnRequest txn(RequestOp... ops) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.EventType;
@@ -239,7 +240,8 @@ class WatchHubModelTest {
                             ? PutRequest.of(change.key(), value)
                             : DeleteRangeRequest.of(KeyRange.single(change.key())));
         }
-        store.apply(writer -> TxnExecutor.write(writer, new TxnRequest(List.of(), ops, List.of())));
+        store.apply(writer ->
+                TxnExecutor.write(writer, new TxnRequest(List.of(), ops, List.of()), ResponseMemory.UNLIMITED));
         List<RevisionChanges> stored = store.store.writer().takeChanges();
         assertThat(stored).containsExactly(changes);
         return stored.get(0);
