@@ -24,6 +24,7 @@ import dev.quorate.server.corruption.PeriodicCheck;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.Schedule;
 import dev.quorate.server.service.MaintenanceService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,11 +51,6 @@ final class CorruptionChecks implements MemberHashes {
     private final FaultHandler faults;
     private final PeriodicCheck periodicCheck;
     private final CompactionCheck compactionCheck;
-
-    /** Starts a periodic task. */
-    interface Schedule {
-        void every(long interval, TimeUnit unit, Runnable task);
-    }
 
     CorruptionChecks(
             MemberState state,

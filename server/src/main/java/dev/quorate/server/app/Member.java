@@ -43,10 +43,8 @@ import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.StalledWorkers;
 import dev.quorate.server.runtime.Stopwatch;
-import dev.quorate.server.service.LeaseRevoker;
 import dev.quorate.server.service.PeerCallHandlers;
 import dev.quorate.server.service.ServiceSet;
-import dev.quorate.server.service.VersionMonitor;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import dev.quorate.watch.WatchHistory;
@@ -353,14 +351,7 @@ public final class Member {
             set.replication.proposals().expire();
         });
         every(AppliedWaits.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, waits::expire);
-        every(LeaseRevoker.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, set.revoker::tick);
-        every(VersionMonitor.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, set.versions::update);
-        long downgradeNanos =
-                settings.config().maintenance().downgradeInterval().toNanos();
-        if (downgradeNanos > 0) {
-            every(downgradeNanos, TimeUnit.NANOSECONDS, set.versions::endDowngrade);
-        }
-        every(settings.heartbeatMillis(), TimeUnit.MILLISECONDS, set.pauseDetector::beat);
+        set.schedule(settings, this::every);
         every(settings.electionMillis(), TimeUnit.MILLISECONDS, leaders::tick);
         every(StalledWorkers.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, stalledWorkers::tick);
         every(
@@ -456,9 +447,7 @@ public final class Member {
      */
     public CompletableFuture<Void> handOver() {
         ServiceSet set = services;
-        return set == null || isStopped()
-                ? CompletableFuture.completedFuture(null)
-                : set.transfers.transferOnShutdown();
+        return set == null || isStopped() ? CompletableFuture.completedFuture(null) : set.transferOnShutdown();
     }
 
     /** Stops this member after a delay, so that it can still acknowledge its own removal to other members. */
@@ -506,7 +495,7 @@ public final class Member {
      * @param clientPortsOpen returns whether the client ports accept connections
      */
     public void requireForReadiness(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
-        set().health.require(clientPortsOpen);
+        set().requireForReadiness(clientPortsOpen);
     }
 
     private ServiceSet set() {

@@ -6,6 +6,7 @@ import dev.quorate.membership.MemberIds;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.UrlLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.boot;
+package dev.quorate.server.config;
 
 import dev.quorate.api.url.MemberUrl;
 import java.net.InetAddress;

@@ -22,11 +22,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 
 /** Health checks of etcd. Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/etcdhttp/health.go}. */
-@API(status = API.Status.INTERNAL)
-public final class HealthService implements Health {
+final class HealthService implements Health {
     private final KvService kv;
     private final AlarmStore alarms;
     private final Membership membership;
@@ -56,7 +54,7 @@ public final class HealthService implements Health {
     }
 
     /** Sets the condition that the linearizable checks require besides their read. */
-    public void require(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
+    void require(Supplier<CompletableFuture<Boolean>> clientPortsOpen) {
         this.clientPortsOpen = clientPortsOpen;
     }
 

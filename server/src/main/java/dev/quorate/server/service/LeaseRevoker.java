@@ -14,7 +14,6 @@ import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.Environment;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 
 /**
  * Revokes expired leases and checkpoints the remaining TTL of long ones. Both are proposals of the leader, since only
@@ -27,10 +26,9 @@ import org.apiguardian.api.API;
  * <p>Confined to the timer thread. Source: etcd v3.7.1, {@code server/etcdserver/server.go},
  * {@code revokeExpiredLeases}.
  */
-@API(status = API.Status.INTERNAL)
-public final class LeaseRevoker {
+final class LeaseRevoker {
     /** Interval at which {@link #tick} must be called: half of the time that a renewal waits for the apply thread. */
-    public static final long INTERVAL_MILLIS = 500;
+    static final long INTERVAL_MILLIS = 500;
 
     private static final int REVOCATIONS_MAX = 500;
     private static final int CHECKPOINTS_MAX = 1000;
@@ -65,7 +63,7 @@ public final class LeaseRevoker {
     }
 
     /** Revokes expired leases if this member is the primary lessor. */
-    public void tick() {
+    void tick() {
         boolean wasBehind = behind;
         behind = isBehind();
         if (wasBehind && !behind) {

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 
 /**
  * Detects pauses of this process, for example a stopped virtual machine. After a pause, a former leader may still
@@ -15,8 +14,7 @@ import org.apiguardian.api.API;
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code ensureLeadership}.
  */
-@API(status = API.Status.INTERNAL)
-public final class PauseDetector {
+final class PauseDetector {
     private static final int BEATS_MISSED_MAX = 3;
 
     private final Clock clock;
@@ -49,7 +47,7 @@ public final class PauseDetector {
 
     /** Called once per heartbeat interval. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
-    public void beat() {
+    void beat() {
         if (isPause()) {
             pauses++;
         }

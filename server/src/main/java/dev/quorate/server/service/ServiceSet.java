@@ -29,8 +29,11 @@ import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.Schedule;
 import dev.quorate.watch.WatchHub;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
@@ -44,10 +47,10 @@ import org.apiguardian.api.API;
 public final class ServiceSet implements Services, Delegate.Source {
     public final Replication replication;
     public final AsyncDelays delays;
-    public final PauseDetector pauseDetector;
-    public final LeaseRevoker revoker;
+    private final PauseDetector pauseDetector;
+    private final LeaseRevoker revoker;
     public final VersionMonitor versions;
-    public final LeaderTransfers transfers;
+    private final LeaderTransfers transfers;
     private final WatchHub watches;
     private final KvService kv;
     private final MaintenanceService maintenance;
@@ -55,7 +58,7 @@ public final class ServiceSet implements Services, Delegate.Source {
     private final Recipes recipes;
     private final Promotions promotions;
     private final ClusterService cluster;
-    public final HealthService health;
+    private final HealthService health;
     private final AuthService auth;
     private final PasswordChecks passwords;
     public final AccessControl accessControl;
@@ -128,6 +131,25 @@ public final class ServiceSet implements Services, Delegate.Source {
         MvccStore store = state.store();
         return new AuthService(
                 state.auth(), replication.reads(), passwords, logins, () -> headers.at(store.revision()), access);
+    }
+
+    public void schedule(MemberSettings settings, Schedule schedule) {
+        schedule.every(LeaseRevoker.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, revoker::tick);
+        schedule.every(VersionMonitor.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, versions::update);
+        long downgradeNanos =
+                settings.config().maintenance().downgradeInterval().toNanos();
+        if (downgradeNanos > 0) {
+            schedule.every(downgradeNanos, TimeUnit.NANOSECONDS, versions::endDowngrade);
+        }
+        schedule.every(settings.heartbeatMillis(), TimeUnit.MILLISECONDS, pauseDetector::beat);
+    }
+
+    public void requireForReadiness(Supplier<CompletableFuture<Boolean>> condition) {
+        health.require(condition);
+    }
+
+    public CompletableFuture<Void> transferOnShutdown() {
+        return transfers.transferOnShutdown();
     }
 
     /** Rejects new requests and fails pending ones. */
