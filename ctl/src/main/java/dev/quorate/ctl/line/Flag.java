@@ -2,6 +2,7 @@
 package dev.quorate.ctl.line;
 
 import dev.quorate.api.platform.DurationText;
+import dev.quorate.api.platform.GoText;
 import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
 import org.apiguardian.api.API;
@@ -155,13 +156,11 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     }
 
     static boolean parseBool(String text) {
-        return switch (text) {
-            case "1", "t", "T", "true", "TRUE", "True" -> true;
-            case "0", "f", "F", "false", "FALSE", "False" -> false;
-            default ->
-                throw new IllegalArgumentException(
-                        "strconv.ParseBool: parsing " + Quoted.of(text) + ": invalid syntax");
-        };
+        Boolean value = GoText.bool(text);
+        if (value == null) {
+            throw new IllegalArgumentException("strconv.ParseBool: parsing " + Quoted.of(text) + ": invalid syntax");
+        }
+        return value;
     }
 
     /** Returns the flag as error messages name it. */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.text;
 
-import java.util.Locale;
+import dev.quorate.api.platform.GoText;
+import java.math.BigInteger;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Integers. Error messages are those of Go's {@code strconv}. */
 @API(status = API.Status.INTERNAL)
@@ -20,13 +22,7 @@ public final class Numbers {
      * @throws IllegalArgumentException if it is malformed or out of range; the message has the text of Go
      */
     public static long signed(String text, int base) {
-        boolean negative = text.startsWith("-");
-        String digits = negative || text.startsWith("+") ? text.substring(1) : text;
-        long magnitude = magnitude("ParseInt", text, digits, base);
-        if (magnitude < 0 && !(negative && magnitude == Long.MIN_VALUE)) {
-            throw problem("ParseInt", text, "value out of range");
-        }
-        return negative ? -magnitude : magnitude;
+        return parse("ParseInt", text, GoText.integer(text, base), Long.SIZE - 1);
     }
 
     /**
@@ -38,39 +34,16 @@ public final class Numbers {
      * @throws IllegalArgumentException if it is malformed or out of range; the message has the text of Go
      */
     public static long unsigned(String text, int base) {
-        return magnitude("ParseUint", text, text, base);
+        boolean signed = text.startsWith("-") || text.startsWith("+");
+        return parse("ParseUint", text, signed ? null : GoText.integer(text, base), Long.SIZE);
     }
 
-    private static long magnitude(String function, String text, String body, int base) {
-        int radix = base;
-        String digits = body;
-        if (base == 0) {
-            String lower = body.toLowerCase(Locale.ROOT);
-            radix = lower.startsWith("0x") ? 16 : lower.startsWith("0b") ? 2 : lower.startsWith("0") ? 8 : 10;
-            int prefix = radix == 16 || radix == 2 || lower.startsWith("0o") ? 2 : 0;
-            digits = body.substring(prefix).replace("_", "");
+    private static long parse(String function, String text, @Nullable BigInteger number, int bitsMax) {
+        if (number == null || number.bitLength() > bitsMax) {
+            throw new IllegalArgumentException("strconv." + function + ": parsing " + Quoted.of(text) + ": "
+                    + (number == null ? "invalid syntax" : "value out of range"));
         }
-        for (int i = 0; i < digits.length(); i++) {
-            if (digits.charAt(i) >= 0x80 || Character.digit(digits.charAt(i), radix) < 0) {
-                throw problem(function, text, "invalid syntax");
-            }
-        }
-        if (digits.isEmpty()) {
-            throw problem(function, text, "invalid syntax");
-        }
-        try {
-            return Long.parseUnsignedLong(digits, radix);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(message(function, text, "value out of range"), e);
-        }
-    }
-
-    private static IllegalArgumentException problem(String function, String text, String reason) {
-        return new IllegalArgumentException(message(function, text, reason));
-    }
-
-    private static String message(String function, String text, String reason) {
-        return "strconv." + function + ": parsing " + Quoted.of(text) + ": " + reason;
+        return number.longValue();
     }
 
     /**

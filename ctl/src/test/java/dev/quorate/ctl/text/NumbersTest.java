@@ -22,6 +22,8 @@ class NumbersTest {
     void explainsProblemsLikeGo() {
         assertThatThrownBy(() -> Numbers.signed("9223372036854775808", 10))
                 .hasMessage("strconv.ParseInt: parsing \"9223372036854775808\": value out of range");
+        assertThatThrownBy(() -> Numbers.signed("1__0", 0)).hasMessageEndingWith("invalid syntax");
+        assertThatThrownBy(() -> Numbers.signed("1_0", 10)).hasMessageEndingWith("invalid syntax");
         assertThatThrownBy(() -> Numbers.signed("1x", 10))
                 .hasMessage("strconv.ParseInt: parsing \"1x\": invalid syntax");
         assertThatThrownBy(() -> Numbers.unsigned("-1", 16))

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.GoText;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Query;
@@ -76,11 +77,9 @@ final class Form {
 
     /** Returns a boolean parameter as Go parses it; nothing if it is missing. */
     Optional<Boolean> optionalFlag(String name, String error) {
-        return text(name).map(text -> switch (text) {
-            case "1", "t", "T", "TRUE", "true", "True" -> true;
-            case "0", "f", "F", "FALSE", "false", "False" -> false;
-            default -> throw new RequestException(RequestError.INVALID_FIELD, error);
-        });
+        return text(name)
+                .map(text -> Optional.ofNullable(GoText.bool(text))
+                        .orElseThrow(() -> new RequestException(RequestError.INVALID_FIELD, error)));
     }
 
     boolean flag(String name) {
