@@ -18,8 +18,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -30,7 +29,10 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.Schema;
 
 /**
@@ -104,14 +106,20 @@ public final class ConfigFile {
     private static Iterator<Node> documents(String text) {
         LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
         refuseDeepNesting(settings, text);
-        return new Compose(settings).composeAllFromString(text).iterator();
+        return new Composer(settings, events(settings, text));
+    }
+
+    /** The module of the library does not export its shortcuts in {@code api.lowlevel}. */
+    private static Parser events(LoadSettings settings, String text) {
+        return new ParserImpl(settings, new StreamReader(settings, text));
     }
 
     /** The library builds its tree by recursion, without a limit. */
     private static void refuseDeepNesting(LoadSettings settings, String text) {
         int depth = 0;
         try {
-            for (Event event : new Parse(settings).parseString(text)) {
+            for (Parser events = events(settings, text); events.hasNext(); ) {
+                Event event = events.next();
                 if (event instanceof CollectionEndEvent) {
                     depth--;
                 } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
