@@ -33,12 +33,15 @@ record AuthApplier(CommandStage next, AuthStore auth, RequestRules rules) implem
         return next.apply(command, context);
     }
 
-    /** Members propose these commands themselves, or have checked the caller. A new kind needs the role root. */
+    /** Members propose these commands themselves, or have checked the caller. A new kind fails to compile here. */
     private static boolean isPermittedToAll(CommandKind kind) {
         return switch (kind) {
             case COMPACTION, LEASE_GRANT, LEASE_CHECKPOINT, ALARM, AUTHENTICATE, AUTH_QUERY, UNKNOWN -> true;
             case CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> true;
-            default -> false;
+            case RANGE, PUT, DELETE_RANGE, TXN, LEASE_REVOKE -> false;
+            case AUTH_ENABLE, AUTH_DISABLE, AUTH_USER_ADD, AUTH_USER_DELETE, AUTH_USER_CHANGE_PASSWORD -> false;
+            case AUTH_USER_GRANT_ROLE, AUTH_USER_REVOKE_ROLE, AUTH_ROLE_ADD, AUTH_ROLE_DELETE -> false;
+            case AUTH_ROLE_GRANT_PERMISSION, AUTH_ROLE_REVOKE_PERMISSION -> false;
         };
     }
 }

@@ -45,7 +45,11 @@ record PolicyApplier(CommandStage next, AlarmStore alarms, Quota quota, Supplier
     private static boolean needsIntactData(CommandKind kind) {
         return switch (kind) {
             case RANGE, PUT, DELETE_RANGE, TXN, COMPACTION, LEASE_GRANT, LEASE_REVOKE -> true;
-            default -> false;
+            case ALARM, LEASE_CHECKPOINT, AUTHENTICATE, AUTH_QUERY, UNKNOWN -> false;
+            case CLUSTER_VERSION_SET, CLUSTER_MEMBER_ATTR_SET, DOWNGRADE_INFO_SET -> false;
+            case AUTH_ENABLE, AUTH_DISABLE, AUTH_USER_ADD, AUTH_USER_DELETE, AUTH_USER_CHANGE_PASSWORD -> false;
+            case AUTH_USER_GRANT_ROLE, AUTH_USER_REVOKE_ROLE, AUTH_ROLE_ADD, AUTH_ROLE_DELETE -> false;
+            case AUTH_ROLE_GRANT_PERMISSION, AUTH_ROLE_REVOKE_PERMISSION -> false;
         };
     }
 }
