@@ -79,11 +79,15 @@ public final class Programs {
     }
 
     private static Command online(String name) {
-        boolean own = name.equals(OWN_NAME);
         Command root = new Command(name, "Command line for Quorate and etcd")
                 .inheritedFlags(GlobalFlags.all())
                 .hideGlobalFlags();
         add(root, "Key-value commands", KvCommands.all());
+        return root.addLater(() -> addOthers(root, name));
+    }
+
+    private static void addOthers(Command root, String name) {
+        boolean own = name.equals(OWN_NAME);
         add(root, "Key-value commands", List.of(LeaseCommands.create()));
         add(root, "Cluster maintenance commands", ClusterCommands.all());
         Command snapshot = SnapshotSave.group().add(OfflineCommands.snapshot(own));
@@ -111,7 +115,6 @@ public final class Programs {
                         ToolCommands.version(name),
                         CompletionCommand.create(name),
                         CompleteCommand.create(() -> root(name))));
-        return root;
     }
 
     private static void add(Command root, String group, List<Command> commands) {

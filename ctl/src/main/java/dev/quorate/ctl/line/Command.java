@@ -28,6 +28,7 @@ public final class Command {
     private boolean globalFlagsHidden;
     private @Nullable Action action;
     private @Nullable Command parent;
+    private @Nullable Runnable addRest;
 
     /**
      * Creates a command.
@@ -141,6 +142,12 @@ public final class Command {
         return this;
     }
 
+    /** Defers an action that adds further subcommands until one of them may be needed, which shortens the start. */
+    public Command addLater(Runnable rest) {
+        addRest = rest;
+        return this;
+    }
+
     /**
      * Parses words that do not come from the command line of the process.
      *
@@ -207,12 +214,17 @@ public final class Command {
     }
 
     List<Command> children() {
+        Runnable pending = addRest;
+        addRest = null;
+        if (pending != null) {
+            pending.run();
+        }
         return children;
     }
 
     /** Returns the visible subcommands by name. */
     List<Command> shownChildren() {
-        return children.stream()
+        return children().stream()
                 .filter(child -> !child.hidden)
                 .sorted((a, b) -> a.name.compareTo(b.name))
                 .toList();
@@ -265,9 +277,14 @@ public final class Command {
     /** Finds a subcommand by its name or by a unique prefix of it. */
     @Nullable
     Command child(String word) {
+        for (Command child : children) {
+            if (child.name.equals(word)) {
+                return child;
+            }
+        }
         Command found = null;
         boolean unique = true;
-        for (Command child : children) {
+        for (Command child : children()) {
             if (child.name.equals(word)) {
                 return child;
             }

@@ -167,8 +167,8 @@ class CtlCommandsTest {
 
     @Test
     void renewsALeaseUntilItIsRevoked() {
-        String id = output("lease grant 6").split(" ", -1)[1];
-        String renewed = "lease " + id + " keepalived with TTL(6)\n";
+        String id = output("lease grant 9").split(" ", -1)[1];
+        String renewed = "lease " + id + " keepalived with TTL(9)\n";
         try (RunningCommand renewals = start("lease keep-alive " + id)) {
             renewals.awaitOutput(renewed);
             output("lease revoke " + id);
