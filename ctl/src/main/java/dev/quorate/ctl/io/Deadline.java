@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /** Point in time at which an operation is abandoned. Immutable. */
 @API(status = API.Status.INTERNAL)
 public final class Deadline {
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final Timer timer;
     private final long endNanos;
@@ -55,15 +54,5 @@ public final class Deadline {
      */
     public boolean hasPassed() {
         return remainingNanos() == 0;
-    }
-
-    /**
-     * Returns the time until the deadline for methods with a time limit in milliseconds, where 0 means no limit.
-     *
-     * @param max upper bound in milliseconds, at least 1
-     * @return milliseconds from 1 to {@code max}
-     */
-    public int remainingMillis(int max) {
-        return (int) Math.max(1, Math.min(max, remainingNanos() / NANOS_PER_MILLI));
     }
 }
