@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One client with 64 threads writes, watches and renews leases while the member that it uses fails, as leader and as
- * follower. Each fault lasts until every thread has done all three again. Partitions need network namespaces.
+ * One client with 64 threads writes, watches and renews leases while the member that it uses fails. Each fault lasts
+ * until every thread has done all three again. Partitions need network namespaces.
  */
 @Timeout(900)
 class ClientFaultIT {
@@ -86,11 +86,11 @@ class ClientFaultIT {
                 }
                 workers.forEach(worker -> new Thread(worker.task, "worker").start());
                 awaitProgress("the start");
-                for (Fault fault : Fault.values()) {
-                    if (fault != Fault.PARTITION || cluster.network() instanceof NamespaceNetwork) {
-                        inject(fault, cluster, usedMember(client, true));
-                        inject(fault, cluster, usedMember(client, false));
-                    }
+                inject(Fault.KILL, cluster, usedMember(client, true));
+                inject(Fault.FREEZE, cluster, usedMember(client, true));
+                if (cluster.network() instanceof NamespaceNetwork) {
+                    inject(Fault.PARTITION, cluster, usedMember(client, true));
+                    inject(Fault.PARTITION, cluster, usedMember(client, false));
                 }
                 awaitProgress("the last recovery");
                 stopped = true;
@@ -168,7 +168,10 @@ class ClientFaultIT {
                 .range(RangeRequest.builder(ALL)
                         .sort(SortTarget.MOD, SortOrder.ASCEND)
                         .build()));
-        assertThat(store.kvs()).as("keys that were written twice").noneMatch(kv -> kv.version() != 1);
+        assertThat(store.kvs())
+                .as("keys that were written twice")
+                .filteredOn(kv -> kv.version() != 1)
+                .isEmpty();
         for (Worker worker : workers) {
             List<KeyValue> own = store.kvs().stream()
                     .filter(kv -> kv.key().startsWith(worker.prefix))

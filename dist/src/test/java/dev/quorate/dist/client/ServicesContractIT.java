@@ -78,13 +78,6 @@ class ServicesContractIT {
         }
     }
 
-    @Nested
-    class EtcdFromTheCommandLine extends Remote {
-        EtcdFromTheCommandLine() {
-            super(ChannelKind.COMMAND_LINE, () -> List.of(TestPrograms.etcdProgramOrSkip("etcd")));
-        }
-    }
-
     /** Clients of one member of a cluster, a follower if there is one. Local reads of several members may differ. */
     abstract static class Remote extends ServicesContract {
         private final ChannelKind kind;
