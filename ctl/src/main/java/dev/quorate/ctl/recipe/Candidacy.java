@@ -6,10 +6,10 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Services;
-import dev.quorate.api.model.CampaignResponse;
 import dev.quorate.api.model.Leader;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResignResponse;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.client.LeaseKeeper;
 import dev.quorate.ctl.client.Client;
@@ -19,19 +19,30 @@ import dev.quorate.ctl.print.Display;
 import dev.quorate.ctl.print.KvReports;
 import dev.quorate.recipe.Recipes;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The key of this process in the queue of a lock or an election, with its lease. A lock is an election without a value:
  * both have the same keys.
  */
 final class Candidacy {
+    /** Time that a resignation still gets once the lease is lost, after which the key goes by itself. */
+    private static final long GRACE_SECONDS = 2;
+
     private final Elections elections;
+    private final LeaseKeeper lease;
     private final Leader leader;
     private final RangeResponse key;
     private final CompletableFuture<Boolean> expired;
 
-    private Candidacy(Elections elections, Leader leader, RangeResponse key, CompletableFuture<Boolean> expired) {
+    private Candidacy(
+            Elections elections,
+            LeaseKeeper lease,
+            Leader leader,
+            RangeResponse key,
+            CompletableFuture<Boolean> expired) {
         this.elections = elections;
+        this.lease = lease;
         this.leader = leader;
         this.key = key;
         this.expired = expired;
@@ -49,7 +60,7 @@ final class Candidacy {
         return error.text().equals(failure.getMessage());
     }
 
-    /** Creates the key, and waits until all older ones are deleted or a signal arrives. */
+    /** Creates the key, and waits until all older ones are deleted, the lease is lost or a signal arrives. */
     static Candidacy win(Client client, Console console, Bytes name, Bytes value, long ttlSeconds) {
         LeaseKeeper lease = client.leases(leases -> LeaseKeeper.grant(leases, ttlSeconds, client.scheduler()));
         console.resources().add(lease::close);
@@ -62,24 +73,34 @@ final class Candidacy {
         });
         Elections elections = elections(client, expired::completeExceptionally);
         while (true) {
-            CompletableFuture<CampaignResponse> campaign = elections.campaign(name, lease.id(), value);
-            var unused = signal.thenRun(() -> campaign.cancel(false));
             try {
-                Leader leader = Client.await(campaign).leader();
-                RangeResponse key = client.range(RangeRequest.of(leader.key()));
-                if (key.kvs().isEmpty()) { // a campaign does not notice the expiry of its lease
-                    throw new ExitException(ExitException.FAILED, EtcdError.MUTEX_SESSION_EXPIRED.text());
+                Leader leader = awaitUnless(expired, elections.campaign(name, lease.id(), value))
+                        .leader();
+                RangeResponse key = awaitUnless(expired, client.services().kv().range(RangeRequest.of(leader.key())));
+                if (key.kvs().isEmpty() || !lease.isHeld()) { // a key can outlast the renewals of its lease
+                    throw sessionExpired();
                 } else if (signal.isDone()) {
                     throw EtcdError.CONTEXT_CANCELED.exception();
                 }
-                return new Candidacy(elections, leader, key, expired);
+                return new Candidacy(elections, lease, leader, key, expired);
             } catch (EtcdException e) {
-                if (!is(e, EtcdError.COMPACTED)) { // otherwise the next campaign finds the key in its place
+                if (!lease.isHeld() && !signal.isDone()) {
+                    throw sessionExpired();
+                } else if (!is(e, EtcdError.COMPACTED)) { // otherwise the next campaign finds the key in its place
                     revoke(client, lease);
                     throw e;
                 }
             }
         }
+    }
+
+    private static <A> A awaitUnless(CompletableFuture<?> end, CompletableFuture<A> call) {
+        var unused = end.thenRun(() -> call.cancel(false));
+        return Client.await(call);
+    }
+
+    private static ExitException sessionExpired() {
+        return new ExitException(ExitException.FAILED, EtcdError.MUTEX_SESSION_EXPIRED.text());
     }
 
     /** Removes the key, also if its creation is still in flight. Waits at most until the lease is lost anyway. */
@@ -114,7 +135,12 @@ final class Candidacy {
     void resign() {
         boolean interrupted = Thread.interrupted();
         try {
-            Client.await(elections.resign(leader));
+            CompletableFuture<ResignResponse> resigned = elections.resign(leader);
+            lease.lost()
+                    .thenRunAsync(
+                            () -> resigned.completeExceptionally(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception()),
+                            CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
+            Client.await(resigned);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -228,6 +228,21 @@ class CtlCommandsTest {
     }
 
     @Test
+    void endsAWaiterAndASignaledHolderWhenTheClusterStaysUnreachable() {
+        try (RunningCommand holder = start("lock m --ttl 4")) {
+            holder.awaitOutput("\n\n");
+            try (RunningCommand waiter = start("lock m --ttl 4 true")) {
+                awaitKeys(member, "m/", 2);
+                member.close();
+
+                Program signaled = holder.signal();
+                assertThat(signaled.exitCode()).as(signaled.err()).isEqualTo(1);
+                assertThat(waiter.result().exitCode()).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void electsCandidatesInTurnAndReportsThem() {
         try (RunningCommand listener = start("elect -l e");
                 RunningCommand first = start("elect e one")) {
