@@ -19,6 +19,7 @@
   <modules>
     <module>core-api</module>
     <module>files</module>
+    <module>library</module>
     <module>core-mvcc</module>
     <module>raft-spi</module>
     <module>raft-impl</module>
@@ -141,6 +142,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>

@@ -9,13 +9,13 @@
 
   <properties>
     <module.name>dev.quorate.client</module.name>
-    <forbidden.excluded>dev/quorate/client/SystemScheduler.class</forbidden.excluded>
   </properties>
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <!-- The exclusions are empty jars, and annotations that nothing reads at run time. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId>
       <exclusions>

@@ -11,6 +11,7 @@ import dev.quorate.api.rpc.Method;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.CallOptions;
 import dev.quorate.client.channel.Channel;
+import dev.quorate.recipe.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client;
 
+import dev.quorate.recipe.Scheduler;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;

@@ -7,6 +7,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.client.FakeChannel.State;
+import dev.quorate.recipe.LeaseKeeper;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

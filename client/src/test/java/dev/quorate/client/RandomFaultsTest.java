@@ -12,6 +12,7 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.client.FakeChannel.State;
+import dev.quorate.recipe.LeaseKeeper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

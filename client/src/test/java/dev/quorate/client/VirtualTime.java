@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client;
 
+import dev.quorate.recipe.Scheduler;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;

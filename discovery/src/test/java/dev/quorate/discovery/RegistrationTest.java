@@ -4,7 +4,7 @@ package dev.quorate.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.client.Scheduler;
+import dev.quorate.recipe.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
