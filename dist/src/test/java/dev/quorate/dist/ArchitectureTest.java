@@ -106,6 +106,7 @@ class ArchitectureTest {
                         List.of(SPI, BYTES, SLF4J, "dev.quorate.raft.core", "dev.quorate.raft.log"),
                         5),
                 new Line(List.of("dev.quorate.recipe"), List.of(API), 5),
+                line("guest", ""),
                 new Line(List.of("dev.quorate.keys.v2"), List.of(API), 20),
                 new Line(
                         List.of("dev.quorate.server.transfer"),

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.guest;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Delegate;
+import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Health;
+import dev.quorate.api.inbound.Locks;
+import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.inbound.Watches;
+import dev.quorate.api.model.CampaignResponse;
+import dev.quorate.api.model.LockResponse;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Services for the code of an application.
+ *
+ * <ul>
+ *   <li>Futures complete on an executor, unless they are complete when the call returns. Callbacks run there too, those
+ *       of one stream one at a time.
+ *   <li>A future that its caller cancels or times out cancels its call. A lock, a leadership or a stream that arrives
+ *       too late is given up.
+ *   <li>After {@link #stop}, each future and stream ends with {@link EtcdError#STOPPED}, whenever it began.
+ * </ul>
+ *
+ * <p>The services are dynamic proxies, so these rules also hold for a method that is added to a port. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class GuestServices {
+    private final OpenCalls calls = new OpenCalls();
+    private final CallbackThreads ownThreads = new CallbackThreads();
+    private final Executor executor;
+    private final Services services;
+
+    /**
+     * Wraps services.
+     *
+     * @param chosen runs the code of the application; null for daemon threads, which also run what it rejects
+     */
+    public GuestServices(Services direct, @Nullable Executor chosen) {
+        executor = chosen == null
+                ? ownThreads
+                : task -> {
+                    try {
+                        chosen.execute(task);
+                    } catch (RejectedExecutionException e) {
+                        ownThreads.execute(task);
+                    }
+                };
+        services = (Services) wrap(Services.class, direct);
+    }
+
+    public Services services() {
+        return services;
+    }
+
+    /** Returns the executor of the callbacks. It rejects no task, even after {@link #stop}. */
+    public Executor executor() {
+        return executor;
+    }
+
+    /** Ends all futures and streams, and the idle threads. Call it before the direct services close. Idempotent. */
+    public void stop() {
+        calls.stop();
+        ownThreads.release();
+    }
+
+    private Object wrap(Class<?> port, Object target) {
+        Class<?>[] ports = port == Services.class && target instanceof Delegate.Source
+                ? new Class<?>[] {port, Delegate.Source.class}
+                : new Class<?>[] {port};
+        return Proxy.newProxyInstance(port.getClassLoader(), ports, new Port(target));
+    }
+
+    /** Receives the calls of one service. */
+    private final class Port implements InvocationHandler {
+        private final Object target;
+
+        Port(Object target) {
+            this.target = target;
+        }
+
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            Class<?> type = method.getReturnType();
+            if (type == CompletableFuture.class) {
+                return callAsync(method, arguments);
+            }
+            return switch (method.getName()) {
+                case "equals" -> arguments[0] instanceof Proxy other && equals(Proxy.getInvocationHandler(other));
+                case "open" -> track(new GuestWatchStream((Watches) target, (Runnable) arguments[0], executor, calls));
+                case "observe" ->
+                    new GuestObservation((Elections.Observer) arguments[1], executor, calls)
+                            .start((Elections) target, (Bytes) arguments[0]);
+                case "whenLeaderLost" -> whenLeaderLost((Health) target, (Runnable) arguments[0]);
+                case "whenServingChanges" -> whenServingChanges((Health) target, arguments[0]);
+                case "hasLeader" -> !calls.isStopped() && ((Health) target).hasLeader();
+                case "next" -> calls.isStopped() ? throwStopped() : call(method, arguments);
+                default -> {
+                    Object result = call(method, arguments);
+                    yield result != null && isPort(type) ? wrap(type, result) : result;
+                }
+            };
+        }
+
+        private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw calls.isStopped() ? EtcdError.STOPPED.exception() : Objects.requireNonNullElse(e.getCause(), e);
+            }
+        }
+
+        private CompletableFuture<?> callAsync(Method method, Object[] arguments) throws Throwable {
+            CompletableFuture<?> source;
+            try {
+                source = calls.isStopped() ? null : (CompletableFuture<?>) call(method, arguments);
+            } catch (EtcdException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+            if (source == null) {
+                return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
+            }
+            Pending pending = new Pending(target, source);
+            if (source.isDone()) {
+                source.whenComplete(pending::deliver);
+            } else {
+                pending.await();
+            }
+            return pending.result;
+        }
+    }
+
+    private static boolean isPort(Class<?> type) {
+        return type.isInterface() && type.getPackageName().equals(Services.class.getPackageName());
+    }
+
+    private static Object throwStopped() {
+        throw EtcdError.STOPPED.exception();
+    }
+
+    private OpenCalls.Call track(OpenCalls.Call call) {
+        calls.add(call);
+        return call;
+    }
+
+    private Runnable whenLeaderLost(Health health, Runnable then) {
+        CompletableFuture<Void> removed = new CompletableFuture<>();
+        SerialCallbacks callbacks = new SerialCallbacks(executor, failure -> removed.complete(null));
+        removed.thenRun(health.whenLeaderLost(() -> {
+            if (callbacks.waiting() == 0) {
+                callbacks.execute(() -> {
+                    if (!removed.isDone()) {
+                        then.run();
+                    }
+                });
+            }
+        }));
+        return () -> removed.complete(null);
+    }
+
+    @SuppressWarnings("unchecked") // the type of the parameter of Health.whenServingChanges
+    private @Nullable Object whenServingChanges(Health health, Object argument) {
+        Consumer<Boolean> listener = (Consumer<Boolean>) argument;
+        SerialCallbacks callbacks = new SerialCallbacks(executor, failure -> {});
+        callbacks.begin(() -> health.whenServingChanges(now -> callbacks.execute(() -> listener.accept(now))));
+        return null;
+    }
+
+    /** One call that returns a future. */
+    private final class Pending implements OpenCalls.Call {
+        final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        private final Object service;
+        private final CompletableFuture<?> source;
+
+        Pending(Object service, CompletableFuture<?> source) {
+            this.service = service;
+            this.source = source;
+        }
+
+        void await() {
+            calls.add(this);
+            source.whenComplete((value, failure) -> {
+                calls.remove(this);
+                executor.execute(() -> deliver(value, failure));
+            });
+            result.whenComplete((value, failure) -> stop());
+        }
+
+        void deliver(@Nullable Object value, @Nullable Throwable failure) {
+            if (failure != null) {
+                result.completeExceptionally(calls.isStopped() ? EtcdError.STOPPED.exception() : failure);
+                return;
+            }
+            Object wrapped = value;
+            if (value instanceof SnapshotStream stream) {
+                wrapped = track(new GuestSnapshotStream(stream, calls));
+            } else if (value instanceof RangeStream stream) {
+                wrapped = wrap(RangeStream.class, stream);
+            }
+            if (!result.complete(wrapped)) {
+                giveUp(wrapped);
+            }
+        }
+
+        private void giveUp(@Nullable Object value) {
+            if (value instanceof SnapshotStream stream) {
+                stream.close();
+            } else if (value instanceof RangeStream stream) {
+                stream.close();
+            } else if (value instanceof LockResponse lock) {
+                ((Locks) service).unlock(lock.key());
+            } else if (value instanceof CampaignResponse won) {
+                ((Elections) service).resign(won.leader());
+            }
+        }
+
+        @Override
+        public void stop() {
+            if (!source.isDone()) {
+                source.cancel(false);
+            }
+        }
+    }
+}

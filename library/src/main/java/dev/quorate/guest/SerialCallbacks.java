@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.guest;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the callbacks of one subscription on an executor, one at a time and in order. Thread-safe. */
+final class SerialCallbacks implements Executor {
+    private final Executor executor;
+    private final Consumer<Throwable> onFailure;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private boolean running;
+
+    /** The consumer receives what a callback has thrown, after it was logged. */
+    SerialCallbacks(Executor executor, Consumer<Throwable> onFailure) {
+        this.executor = executor;
+        this.onFailure = onFailure;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        synchronized (this) {
+            tasks.add(task);
+            if (running) {
+                return;
+            }
+            running = true;
+        }
+        executor.execute(this::drain);
+    }
+
+    /** Runs the first action of a subscription, and then the callbacks that it has caused, on the current thread. */
+    void begin(Runnable subscribe) {
+        synchronized (this) {
+            running = true;
+        }
+        subscribe.run();
+        drain();
+    }
+
+    synchronized int waiting() {
+        return tasks.size();
+    }
+
+    private void drain() {
+        for (Runnable task = next(); task != null; task = next()) {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                System.getLogger(GuestServices.class.getName())
+                        .log(System.Logger.Level.ERROR, "a callback has thrown an exception", e);
+                onFailure.accept(e);
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        running = !tasks.isEmpty();
+        return tasks.poll();
+    }
+}
