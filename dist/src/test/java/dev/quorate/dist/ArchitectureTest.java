@@ -107,6 +107,7 @@ class ArchitectureTest {
                         5),
                 new Line(List.of("dev.quorate.recipe"), List.of(API), 5),
                 line("guest", ""),
+                new Line(List.of("dev.quorate"), List.of(API, "dev.quorate.recipe"), 1),
                 new Line(List.of("dev.quorate.keys.v2"), List.of(API), 20),
                 new Line(
                         List.of("dev.quorate.server.transfer"),

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import java.util.concurrent.CompletionStage;
+import org.apiguardian.api.API;
+
+/** Work that a client does in the background until it is closed, such as a watch or a registration. Thread-safe. */
+@API(status = API.Status.EXPERIMENTAL)
+public interface Subscription extends AutoCloseable {
+    /**
+     * Returns the end of this subscription. Callbacks run on the executor of the client.
+     *
+     * @return completes when the subscription or its client is closed; fails with the cause of any other end
+     */
+    CompletionStage<Void> ended();
+
+    /** Ends the subscription. Its own listener may call this. Further calls do nothing. */
+    @Override
+    void close();
+}

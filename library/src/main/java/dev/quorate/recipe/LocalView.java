@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.Event;
+import dev.quorate.api.model.EventType;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of a range that stays current. It lists the range in pages at one revision and then watches it. After a
+ * compaction it lists again, and delivers the difference. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class LocalView implements AutoCloseable {
+    private final Services services;
+    private final Scheduler scheduler;
+    private final KeyRange range;
+    private final int pageSize;
+    private final ChangeFeed.Listener listener;
+    private final Steps steps = new Steps(this::end);
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile State state = new State(0, KeyTree.EMPTY);
+    private volatile long listedKeys;
+
+    // Only steps use the fields below.
+    private final NavigableMap<Long, List<CompletableFuture<Void>>> waiters = new TreeMap<>();
+    private @Nullable ChangeFeed feed;
+    private Future<?> pending = CompletableFuture.completedFuture(null); // a page, or the timer of its repetition
+    private int failures;
+
+    /**
+     * Content of the range at a revision.
+     *
+     * @param revision revision of the store; 0 before the first list
+     * @param keys all keys of the range
+     */
+    public record State(long revision, KeyTree keys) {}
+
+    private LocalView(
+            Services services, Scheduler scheduler, KeyRange range, int pageSize, ChangeFeed.Listener listener) {
+        this.services = services;
+        this.scheduler = scheduler;
+        this.range = range;
+        this.pageSize = pageSize;
+        this.listener = listener;
+    }
+
+    /**
+     * Starts a view.
+     *
+     * @param listener called after each change of the keys, with the events that lead from the former state to the
+     *     present one. The first list counts as a difference to no keys. A difference is in the order of the keys, and
+     *     its deletions have the revision of the list
+     */
+    public static LocalView start(
+            Services services, Scheduler scheduler, KeyRange range, int pageSize, ChangeFeed.Listener listener) {
+        LocalView view = new LocalView(services, scheduler, range, pageSize, listener);
+        view.steps.execute(view::list);
+        return view;
+    }
+
+    /** Returns the present state. Its revision never decreases. */
+    public State state() {
+        return state;
+    }
+
+    /** Returns the most keys that one list has read so far, which shows whether a long first list advances. */
+    public long listedKeys() {
+        return listedKeys;
+    }
+
+    /** Completes after the first list, and fails if the view ends before. */
+    public CompletionStage<Void> started() {
+        return started.minimalCompletionStage();
+    }
+
+    /** Completes after {@link #close}. Fails with a refusal or the listener's failure, but never for a compaction. */
+    public CompletionStage<Void> ended() {
+        return ended.minimalCompletionStage();
+    }
+
+    /** Completes when the state has reached a revision, and fails if the view ends before. It may be canceled. */
+    public CompletableFuture<Void> await(long revision) {
+        CompletableFuture<Void> waiter = new CompletableFuture<>();
+        if (state.revision >= revision) {
+            waiter.complete(null);
+            return waiter;
+        }
+        steps.execute(() -> {
+            waiters.computeIfAbsent(revision, key -> new ArrayList<>()).add(waiter);
+            releaseWaiters();
+            requestProgress();
+        });
+        var unused = waiter.whenComplete((done, failure) -> steps.execute(() -> forget(revision)));
+        return waiter;
+    }
+
+    private void forget(long revision) {
+        List<CompletableFuture<Void>> same = waiters.get(revision);
+        if (same != null && same.removeIf(Future::isDone) && same.isEmpty()) {
+            waiters.remove(revision);
+            requestProgress();
+        }
+    }
+
+    private void requestProgress() {
+        if (feed != null) {
+            feed.want(waiters.isEmpty() ? 0 : waiters.lastKey());
+        }
+    }
+
+    private void releaseWaiters() {
+        while (!waiters.isEmpty() && (waiters.firstKey() <= state.revision || ended.isDone())) {
+            Map.Entry<Long, List<CompletableFuture<Void>>> first = waiters.pollFirstEntry();
+            for (CompletableFuture<Void> waiter : first.getValue()) {
+                if (first.getKey() <= state.revision) {
+                    waiter.complete(null);
+                } else {
+                    failAtEnd(waiter);
+                }
+            }
+        }
+    }
+
+    private void failAtEnd(CompletableFuture<Void> future) {
+        var unused = ended.whenComplete((closed, cause) ->
+                future.completeExceptionally(cause == null ? EtcdError.WATCH_CANCELED.exception() : cause));
+    }
+
+    private void list() {
+        read(new Listing(state.keys, range.key()));
+    }
+
+    private void read(Listing listing) {
+        if (ended.isDone()) {
+            return;
+        }
+        CompletableFuture<RangeResponse> call = services.kv()
+                .range(RangeRequest.builder(new KeyRange(listing.nextKey, range.end()))
+                        .revision(listing.revision)
+                        .limit(pageSize)
+                        .build());
+        pending = call;
+        var unused = call.whenComplete((page, failure) -> steps.execute(() -> {
+            if (ended.isDone()) {
+                return;
+            } else if (failure == null) {
+                onPage(listing, page);
+            } else {
+                onFailure(listing, EtcdException.causeOf(failure));
+            }
+        }));
+    }
+
+    private void onFailure(Listing listing, Throwable failure) {
+        if (failure instanceof EtcdException known
+                && (known.is(EtcdError.COMPACTED) || known.is(EtcdError.FUTURE_REV))) {
+            later(this::list);
+        } else if (Transients.includes(failure)) {
+            later(() -> read(listing));
+        } else {
+            end(failure);
+        }
+    }
+
+    private void later(Runnable step) {
+        pending = scheduler.schedule(() -> steps.execute(step), Transients.delayNanos(failures++));
+    }
+
+    private void onPage(Listing listing, RangeResponse page) {
+        listing.add(page);
+        listedKeys = Math.max(listedKeys, listing.count);
+        if (listing.revision < state.revision) {
+            later(this::list); // the store was restored to an earlier revision
+        } else if (page.more()) {
+            read(listing);
+        } else {
+            failures = 0;
+            steps.after(advance(new State(listing.revision, listing.keys), listing.difference), this::watch);
+        }
+    }
+
+    private CompletionStage<?> advance(State next, List<Event> events) {
+        state = next;
+        CompletionStage<?> delivered =
+                events.isEmpty() ? CompletableFuture.completedFuture(null) : listener.onChanges(events, next.revision);
+        started.complete(null);
+        releaseWaiters();
+        return delivered;
+    }
+
+    private void watch() {
+        if (ended.isDone()) {
+            return;
+        }
+        feed = ChangeFeed.start(services.watches(), scheduler, range, state.revision + 1, this::onChanges);
+        var unused = feed.ended()
+                .whenComplete((closed, failure) -> steps.execute(() -> {
+                    feed = null;
+                    Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
+                    if (cause instanceof HistoryCompacted) {
+                        list();
+                    } else {
+                        end(cause);
+                    }
+                }));
+        requestProgress();
+    }
+
+    private CompletionStage<?> onChanges(List<Event> events, long revision) {
+        CompletableFuture<Void> delivered = new CompletableFuture<>();
+        steps.execute(() -> {
+            if (!ended.isDone()) {
+                KeyTree keys = state.keys;
+                for (Event event : events) {
+                    keys = keys.apply(event);
+                }
+                steps.after(advance(new State(revision, keys), events), () -> delivered.complete(null));
+            }
+        });
+        return delivered;
+    }
+
+    private void end(@Nullable Throwable cause) {
+        pending.cancel(false);
+        if (feed != null) {
+            feed.close();
+        }
+        if (cause == null) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(cause);
+        }
+        failAtEnd(started);
+        releaseWaiters();
+    }
+
+    @Override
+    public void close() {
+        steps.execute(() -> end(null));
+    }
+
+    /** A list in progress, which is merged with the former keys page by page. */
+    private static final class Listing {
+        private final KeyTree former;
+        private int formerIndex;
+        final List<Event> difference = new ArrayList<>();
+        KeyTree keys;
+        Bytes nextKey;
+        long revision;
+        long count;
+
+        Listing(KeyTree former, Bytes firstKey) {
+            this.former = former;
+            this.keys = former;
+            this.nextKey = firstKey;
+        }
+
+        void add(RangeResponse page) {
+            if (revision == 0) {
+                revision = page.header().revision();
+            }
+            for (KeyValue pair : page.kvs()) {
+                deleteBefore(pair.key());
+                KeyValue known = former.get(pair.key());
+                if (known != null) {
+                    formerIndex++;
+                }
+                if (!pair.equals(known)) {
+                    change(EventType.PUT, pair);
+                }
+            }
+            count += page.kvs().size();
+            if (page.more()) {
+                nextKey = page.kvs().get(page.kvs().size() - 1).key().concat(KeyRange.FROM_KEY);
+            } else {
+                deleteBefore(null);
+            }
+        }
+
+        private void deleteBefore(@Nullable Bytes end) {
+            for (; formerIndex < former.size(); formerIndex++) {
+                Bytes key = former.at(formerIndex).key();
+                if (end != null && key.compareTo(end) >= 0) {
+                    return;
+                }
+                change(EventType.DELETE, new KeyValue(key, 0, revision, 0, Bytes.EMPTY, 0));
+            }
+        }
+
+        private void change(EventType type, KeyValue pair) {
+            Event event = new Event(type, pair, null);
+            difference.add(event);
+            keys = keys.apply(event);
+        }
+    }
+}
