@@ -39,9 +39,6 @@
     <module>ctl</module>
     <module>discovery</module>
     <module>proxy</module>
-    <module>dist</module>
-    <module>bench</module>
-    <module>checks</module>
     <module>bom</module>
   </modules>
 
@@ -188,6 +185,11 @@
 
   <build>
     <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/test-${classes.folder}</testOutputDirectory>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>${project.basedir}/..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.0</version></plugin>
@@ -206,7 +208,14 @@
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
-          <configuration><doclint>all,-missing</doclint><failOnWarnings>true</failOnWarnings></configuration>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>true</failOnWarnings>
+            <quiet>true</quiet>
+            <detectOfflineLinks>false</detectOfflineLinks> <!-- the modules have no web site -->
+            <legacyMode>true</legacyMode> <!-- uses the class path; not all dependencies work on the module path -->
+            <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
@@ -349,7 +358,18 @@
 
   <profiles>
     <profile>
-      <!-- Builds the distribution only, without tests and static checks: mvn -Dquick -pl dist -am package. The script quorated does this.
+      <!-- The modules that no application depends on. They are neither installed nor published, and -Dquick leaves them out. -->
+      <id>unpublished</id>
+      <activation><property><name>quick</name><value>!true</value></property></activation>
+      <modules>
+        <module>dist</module>
+        <module>bench</module>
+        <module>checks</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Builds without tests and static checks. mvn -Dquick install gives the libraries and the contract tests of core-api.
+           mvn -Dquick=dist -pl dist -am package gives the distribution; the script quorated does this.
            Goals that resolve test dependencies must not run, because test jars are not built. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
@@ -399,6 +419,14 @@
               <execution><id>calls-of-tests</id><phase>none</phase></execution>
             </executions>
           </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions><execution><id>declared</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><id>format</id><phase>none</phase></execution></executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
@@ -435,6 +463,7 @@
       </build>
     </profile>
     <profile>
+      <!-- Adds the jars with sources and Javadoc. -->
       <id>release</id>
       <build>
         <plugins>

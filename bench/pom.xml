@@ -9,6 +9,10 @@
 
   <properties>
     <module.name>dev.quorate.bench</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- May depend on all modules without using them -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
     <!-- Reads the clock and prints measurements -->

@@ -8,9 +8,16 @@
   <packaging>pom</packaging>
   <name>Quorate bom</name>
   <description>Bill of materials: the versions of Quorate's modules.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-mvcc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><version>${project.version}</version></dependency>
@@ -34,4 +41,10 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
+      <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.3</version></plugin>
+    </plugins>
+  </build>
 </project>

@@ -55,7 +55,7 @@
   <!-- The libraries and generated classes of all modules. Not dist itself, so that the checks run beside its tests. -->
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
       <exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>

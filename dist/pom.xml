@@ -9,6 +9,10 @@
 
   <properties>
     <module.name>dev.quorate.dist</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <failsafe.forks>2</failsafe.forks>
     <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
@@ -134,6 +138,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Failsafe itself ignores -DskipTests. -->
+      <id>no-tests</id>
+      <activation><property><name>skipTests</name><value>true</value></property></activation>
+      <properties><skipITs>true</skipITs></properties>
+    </profile>
     <profile>
       <!-- Comparisons with real etcd depend on time, so they run one after the other, and with the options of the launchers. -->
       <id>comparisons</id>

@@ -30,6 +30,7 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <resource><directory>src/main/proto</directory></resource>
+      <resource><directory>${project.basedir}/..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
     </resources>
     <plugins>
       <plugin>
