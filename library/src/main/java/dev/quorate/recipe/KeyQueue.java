@@ -88,7 +88,8 @@ final class KeyQueue {
         });
     }
 
-    private CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
+    /** Waits until a key is deleted. Fails if the watch ends, or as {@link #awaitTurn} does. */
+    CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
         CompletableFuture<Void> gone = new CompletableFuture<>();
         Subscription.open(
                 watches,

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Services;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apiguardian.api.API;
+
+/**
+ * The locks, candidates and registrations of one client. Works with the services of a member or of a remote cluster.
+ * Thread-safe. Methods return at once.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Claims {
+    private final Scheduler scheduler;
+    private final long ttlSeconds;
+    private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
+    private final Set<StandingClaim> standing = new LinkedHashSet<>();
+    private boolean closed;
+
+    /** Creates it, with the TTL of each lease. */
+    public Claims(Scheduler scheduler, long ttlSeconds) {
+        this.scheduler = scheduler;
+        this.ttlSeconds = ttlSeconds;
+    }
+
+    /** Enters the queue of a lock or an election. A lock has an empty value. */
+    public Claim enqueue(Services services, Bytes name, Bytes value) {
+        return start(services, claim -> claim.enqueue(name, value, ttlSeconds));
+    }
+
+    /**
+     * Campaigns again and again.
+     *
+     * @param task called for each term; must not block. The leadership is given up when its result completes. After a
+     *     loss, the next campaign waits for that too
+     */
+    public StandingClaim lead(Services services, Bytes name, Bytes value, Function<Claim, CompletionStage<?>> task) {
+        return start(new StandingClaim(scheduler, first -> enqueue(services, name, value), task));
+    }
+
+    /**
+     * Keeps a key in the store. Only the first write replaces a key that exists. If another client overwrites the key,
+     * its value stays until the key is deleted, so two registrations of one key do not fight.
+     */
+    public StandingClaim register(Services services, Bytes key, Bytes value) {
+        return start(new StandingClaim(
+                scheduler,
+                first -> start(services, claim -> claim.occupy(key, value, ttlSeconds, first)),
+                Claim::lost));
+    }
+
+    private Claim start(Services services, Consumer<Claim> begin) {
+        Claim claim = new Claim(services, scheduler);
+        if (add(unrevoked, claim, claim.revoked())) {
+            begin.accept(claim);
+        } else {
+            claim.release();
+        }
+        return claim;
+    }
+
+    private StandingClaim start(StandingClaim claim) {
+        if (add(standing, claim, claim.ended())) {
+            claim.claim(0);
+        } else {
+            var unused = claim.close();
+        }
+        return claim;
+    }
+
+    private synchronized <T> boolean add(Set<T> set, T element, CompletableFuture<?> until) {
+        if (!closed) {
+            set.add(element);
+            var unused = until.whenComplete((done, failure) -> remove(set, element));
+        }
+        return !closed;
+    }
+
+    private synchronized <T> void remove(Set<T> set, T element) {
+        set.remove(element);
+    }
+
+    private synchronized <T> List<T> copy(Set<T> set) {
+        return List.copyOf(set);
+    }
+
+    /**
+     * Ends all claims, and releases later ones at once. For a holder, this is a loss.
+     *
+     * @return completes when all revocations have ended
+     */
+    public CompletableFuture<Void> close() {
+        synchronized (this) {
+            closed = true;
+        }
+        List<Claim> all = copy(unrevoked);
+        all.forEach(Claim::lose);
+        copy(standing).forEach(StandingClaim::close);
+        return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Stops the revocations that are still pending after {@link #close}. Their leases expire. */
+    public void abandon() {
+        copy(unrevoked).forEach(Claim::abandon);
+    }
+}

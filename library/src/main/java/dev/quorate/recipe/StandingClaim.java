@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.error.EtcdException;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces each claim that ends, until it is closed: a candidate of an election, or a registration. Thread-safe.
+ * Callbacks of its futures must not block.
+ *
+ * <p>The pause between two claims grows while they are short-lived. If the server refuses the first key, this ends.
+ * Once a key has been written, no failure ends it.
+ */
+@API(status = API.Status.INTERNAL)
+public final class StandingClaim {
+    /** Age of a claim after which the pauses start again with the shortest. */
+    private static final long STABLE_NANOS = 5_000_000_000L;
+
+    private final Scheduler scheduler;
+    private final Function<Boolean, Claim> claims;
+    private final Function<Claim, CompletionStage<?>> task;
+    private final Attempts pauses;
+    private final CompletableFuture<Void> entered = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private @Nullable Claim current; // guarded by this, like the next field
+    private boolean closed;
+
+    /**
+     * Creates it.
+     *
+     * @param claims starts a claim; the argument is true until a key has been written
+     * @param task runs while a claim holds. The claim is released when its result completes, and not replaced before
+     */
+    StandingClaim(Scheduler scheduler, Function<Boolean, Claim> claims, Function<Claim, CompletionStage<?>> task) {
+        this.scheduler = scheduler;
+        this.claims = claims;
+        this.task = task;
+        this.pauses = new Attempts(scheduler);
+    }
+
+    void claim(int failures) {
+        long startNanos = scheduler.nanos();
+        Claim claim = claims.apply(!entered.isDone());
+        boolean late;
+        synchronized (this) {
+            current = claim;
+            late = closed;
+        }
+        if (late) {
+            claim.release();
+            return;
+        }
+        var unused = claim.entered()
+                .thenRun(() -> entered.complete(null))
+                .thenCompose(written -> claim.acquired())
+                .thenCompose(key -> task.apply(claim))
+                .whenComplete((done, failure) -> {
+                    claim.release();
+                    if (failure != null && !entered.isDone() && !Claim.isExpiry(failure)) {
+                        end(EtcdException.causeOf(failure));
+                    } else {
+                        int recent = scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0;
+                        var unusedToo = pauses.pause(recent).thenRun(() -> claim(recent + 1));
+                    }
+                });
+    }
+
+    private void end(Throwable cause) {
+        pauses.cancel();
+        entered.completeExceptionally(cause);
+        ended.complete(null);
+    }
+
+    /** Completes when the first key is written. Fails if the server refuses it, or as canceled after {@link #close}. */
+    public CompletableFuture<Void> entered() {
+        return entered.copy();
+    }
+
+    /** Completes when no further claim will be made. */
+    CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    /**
+     * Releases the current claim, and makes no further one.
+     *
+     * @return as {@link Claim#revoked}
+     */
+    public CompletableFuture<Void> close() {
+        Claim last;
+        synchronized (this) {
+            closed = true;
+            last = current;
+        }
+        end(new CancellationException());
+        if (last == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        last.release();
+        return last.revoked();
+    }
+}
