@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.discovery;
 
+import dev.quorate.log.Logs;
 import dev.quorate.recipe.Scheduler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -12,7 +13,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Registers a member and waits until all members have registered. While the service is not available, it retries with
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the same id and the same URLs can only be its own. If its name has changed, a v3 registry gets the new one.
  */
 final class Registration {
-    private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+    private static final Logger LOG = Logs.of(Registration.class);
     private static final int DOUBLINGS_MAX = 8;
 
     /** A watch that lasts this long has worked, even if it ends without a change. Proxies close idle connections. */

@@ -4,6 +4,7 @@ package dev.quorate.discovery;
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.client.dns.SrvLookup;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Members from DNS: the SRV records {@code _etcd-server-ssl._tcp} and {@code _etcd-server._tcp} of a domain.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param name name of this member
  */
 record ServerRecords(String domain, String service, String name) {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerRecords.class);
+    private static final Logger LOG = Logs.of(ServerRecords.class);
 
     /** Returns the members as in {@code --initial-cluster}. */
     String cluster(List<String> peerUrls) throws IOException {

@@ -20,6 +20,7 @@ import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.channel.Channel;
 import dev.quorate.client.grpc.GrpcChannel;
 import dev.quorate.client.grpc.GrpcSettings;
+import dev.quorate.log.Logs;
 import dev.quorate.security.PemTls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -31,11 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Registry in the keys of an etcd cluster. Connects with the first request. Not thread-safe. */
 final class V3Registry implements Registry {
-    private static final Logger LOG = LoggerFactory.getLogger(V3Registry.class);
+    private static final Logger LOG = Logs.of(V3Registry.class);
     private static final String PREFIX = "/_etcd/registry/";
 
     private final RemoteServices client;

@@ -13,6 +13,7 @@ import dev.quorate.dist.settings.Settings;
 import dev.quorate.dist.settings.StartLine;
 import dev.quorate.dist.settings.Usage;
 import dev.quorate.dist.warmup.WarmUp;
+import dev.quorate.log.Logs;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
@@ -33,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The process {@code quorated}. */
 @API(status = API.Status.INTERNAL)
@@ -90,7 +90,7 @@ public final class Main {
     @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     static void end(Thread thread, Throwable cause) {
         try {
-            LoggerFactory.getLogger(Main.class)
+            Logs.of(Main.class)
                     .atError()
                     .addKeyValue("thread", thread.getName())
                     .setCause(cause)
@@ -122,16 +122,13 @@ public final class Main {
     /** Logs an invalid setting in the default format, because the log settings may be invalid too. */
     private static int refuse(String problem) {
         Logging.start("info", "json", "default");
-        LoggerFactory.getLogger(Main.class)
-                .atWarn()
-                .addKeyValue("error", problem)
-                .log("failed to verify flags");
+        Logs.of(Main.class).atWarn().addKeyValue("error", problem).log("failed to verify flags");
         return FAILED;
     }
 
     private static int serve(
             Settings settings, List<String> arguments, Map<String, String> environment, PrintStream err) {
-        Logger log = LoggerFactory.getLogger(Main.class);
+        Logger log = Logs.of(Main.class);
         log.atInfo().addKeyValue("args", withoutSecrets(arguments)).log("Running: ");
         MemberConfig config;
         RunningMember member;
@@ -215,7 +212,7 @@ public final class Main {
         if (supervisor.isEmpty()) {
             return;
         }
-        Logger log = LoggerFactory.getLogger(Main.class);
+        Logger log = Logs.of(Main.class);
         try {
             ServiceLoader.load(ReadinessNotifier.class)
                     .findFirst()

@@ -40,6 +40,7 @@ class ArchitectureTest {
             "javax.net..",
             "org.jspecify..",
             "org.apiguardian..",
+            "dev.quorate.log",
             "dev.quorate.api.text",
             "dev.quorate.api.memory");
     private static final String API = "dev.quorate.api..";
@@ -90,6 +91,7 @@ class ArchitectureTest {
                 new Line(List.of(BYTES), List.of(), 4),
                 new Line(List.of(API), List.of("javax.security.auth.x500"), 80),
                 new Line(List.of(FILES), List.of(), 1),
+                new Line(List.of("dev.quorate.log"), List.of(SLF4J), 2),
                 new Line(List.of(SPI), List.of(BYTES, URLS), 12),
                 new Line(List.of("dev.quorate.raft.core.quorum"), List.of(), 4),
                 new Line(
@@ -472,6 +474,17 @@ class ArchitectureTest {
     private static Stream<JavaClass> topLevelTypes() {
         return ALL.stream()
                 .filter(each -> each.isTopLevelClass() && !each.getSimpleName().equals("package-info"));
+    }
+
+    @Test
+    void createsLoggersThatKeepTheirValues() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.quorate.log")
+                .should()
+                .callMethod("org.slf4j.LoggerFactory", "getLogger", "java.lang.Class")
+                .because("Logs.of repeats the key-value pairs in the message")
+                .check(ALL);
     }
 
     @Test

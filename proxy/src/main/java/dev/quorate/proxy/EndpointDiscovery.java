@@ -9,6 +9,7 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.log.Logs;
 import dev.quorate.proxy.tcp.Dialer;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Endpoints of the members from DNS.
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public record EndpointDiscovery(ClusterDiscovery discovery, TlsProvider tls) {
-    private static final Logger LOG = LoggerFactory.getLogger(EndpointDiscovery.class);
+    private static final Logger LOG = Logs.of(EndpointDiscovery.class);
     private static final int SECONDS_MAX = 5;
 
     /**

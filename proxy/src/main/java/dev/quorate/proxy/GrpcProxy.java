@@ -7,6 +7,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.MetricsEndpoint;
+import dev.quorate.log.Logs;
 import dev.quorate.proxy.cluster.GrpcUpstream;
 import dev.quorate.proxy.service.ProxyCore;
 import java.io.IOException;
@@ -17,12 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A running gRPC proxy. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class GrpcProxy implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
+    private static final Logger LOG = Logs.of(GrpcProxy.class);
     private static final int TICK_SECONDS = 1;
     private static final int STOP_SECONDS_MAX = 2;
 

@@ -2,6 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.NoSuchFileException;
@@ -15,7 +16,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Key manager with one certificate, which is read from its files for each handshake. While the files are invalid,
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * of its own, so that they belong together even if the files change in between.
  */
 final class FileKeys extends X509ExtendedKeyManager {
-    private static final Logger LOG = LoggerFactory.getLogger(FileKeys.class);
+    private static final Logger LOG = Logs.of(FileKeys.class);
 
     /** A version of the files. */
     private record Version(String alias, Identity identity) {}

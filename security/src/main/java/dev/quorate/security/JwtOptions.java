@@ -2,13 +2,13 @@
 package dev.quorate.security;
 
 import dev.quorate.api.platform.DurationText;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Options of {@code --auth-token=jwt,…}.
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param ttl lifetime of new tokens
  */
 record JwtOptions(String algorithm, JwtKeys keys, Duration ttl) {
-    private static final Logger LOG = LoggerFactory.getLogger(JwtOptions.class);
+    private static final Logger LOG = Logs.of(JwtOptions.class);
     private static final Set<String> KNOWN = Set.of("sign-method", "pub-key", "priv-key", "ttl");
     private static final Set<String> ALGORITHMS = Set.of(
             "HS256", "HS384", "HS512", "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512",

@@ -3,6 +3,7 @@ package dev.quorate.security;
 
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -37,7 +38,6 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the self-signed certificates of {@code --auto-tls} and {@code --peer-auto-tls}. They are kept on disk, so
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * it.
  */
 final class SelfSigned {
-    private static final Logger LOG = LoggerFactory.getLogger(SelfSigned.class);
+    private static final Logger LOG = Logs.of(SelfSigned.class);
     private static final int SERIAL_BITS = 127;
     private static final int DAYS_OF_A_YEAR = 365;
 

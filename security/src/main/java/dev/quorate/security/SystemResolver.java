@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.log.Logs;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -12,14 +13,13 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Uses the resolver of the operating system and its name servers. The resolver returns only one name of an address, but
  * a Kubernetes pod has one for each of its services.
  */
 final class SystemResolver implements CertificateHosts.Resolver {
-    private static final Logger LOG = LoggerFactory.getLogger(SystemResolver.class);
+    private static final Logger LOG = Logs.of(SystemResolver.class);
     private static final String POINTER = "PTR";
 
     @Override

@@ -10,6 +10,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import dev.quorate.log.Logs;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,6 +48,7 @@ public final class Logging {
         LogRotation.Limits rotation = limits == null ? null : LogRotation.Limits.parse(limits);
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
+        Logs.setValuesInMessages(false);
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(levelOf(level));
         for (String output : new LinkedHashSet<>(List.of((outputs.isEmpty() ? "default" : outputs).split(",")))) {

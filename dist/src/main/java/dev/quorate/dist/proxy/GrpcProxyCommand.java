@@ -15,6 +15,7 @@ import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.KeepAlive;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.proxy.MemberTls;
 import dev.quorate.proxy.ProxySettings;
@@ -34,7 +35,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the gRPC proxy.
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code server/etcdmain/grpc_proxy.go}; the messages are those of etcd.
  */
 final class GrpcProxyCommand implements ProxyCommands.Command {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcProxyCommand.class);
+    private static final Logger LOG = Logs.of(GrpcProxyCommand.class);
 
     /** Size of the largest message that gRPC for Go accepts, 4 MiB, without the overhead that listeners allow. */
     private static final int REQUEST_BYTES_MAX = (4 << 20) - (512 << 10);

@@ -5,6 +5,7 @@ import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.dist.log.Logging;
 import dev.quorate.dist.settings.CommandLine;
 import dev.quorate.dist.settings.Usage;
+import dev.quorate.log.Logs;
 import dev.quorate.server.config.text.Declarations;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
-import org.slf4j.LoggerFactory;
 
 /** The commands {@code gateway start} and {@code grpc-proxy start}. Their flags have no environment variables. */
 @API(status = API.Status.INTERNAL)
@@ -85,10 +85,7 @@ public final class ProxyCommands {
         }
         Logging.start(command.logLevel(), "json", "default");
         Thread.setDefaultUncaughtExceptionHandler(end);
-        LoggerFactory.getLogger(ProxyCommands.class)
-                .atInfo()
-                .addKeyValue("args", arguments)
-                .log("Running: ");
+        Logs.of(ProxyCommands.class).atInfo().addKeyValue("args", arguments).log("Running: ");
         try {
             AutoCloseable running = command.start(cause -> end.uncaughtException(Thread.currentThread(), cause));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> close(running), "quorate-shutdown"));
@@ -104,7 +101,7 @@ public final class ProxyCommands {
         try {
             running.close();
         } catch (Exception e) {
-            LoggerFactory.getLogger(ProxyCommands.class).warn("the proxy did not stop", e);
+            Logs.of(ProxyCommands.class).warn("the proxy did not stop", e);
         }
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.grpc.GrpcChannel;
 import dev.quorate.client.grpc.GrpcSettings;
+import dev.quorate.log.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.InitialCluster;
@@ -30,7 +31,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests to a temporary member before the server starts. Disabled by default.
@@ -77,7 +77,7 @@ public final class WarmUp {
             end.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
             return load(client.kv(), watch, end);
         } catch (IOException | BootException | CompletionException e) {
-            LoggerFactory.getLogger(WarmUp.class).debug("warm-up failed", e);
+            Logs.of(WarmUp.class).debug("warm-up failed", e);
             return 0;
         } finally {
             Thread cleaner = new Thread(() -> close(parts), "quorate-warm-up");
@@ -138,7 +138,7 @@ public final class WarmUp {
             try {
                 parts.get(i).close();
             } catch (Exception e) {
-                LoggerFactory.getLogger(WarmUp.class).debug("cannot close the temporary member", e);
+                Logs.of(WarmUp.class).debug("cannot close the temporary member", e);
             }
         }
     }

@@ -9,12 +9,12 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
+import dev.quorate.log.Logs;
 import dev.quorate.proxy.service.Upstream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.apiguardian.api.API;
-import org.slf4j.LoggerFactory;
 
 /** The members of a cluster, in turn. Retries and time limits are left to the clients of the proxy. Thread-safe. */
 @API(status = API.Status.INTERNAL)
@@ -48,7 +48,7 @@ public final class GrpcUpstream implements Upstream {
                                 .withRoundRobin(true)
                                 .withTimeLimit(SYNC_TIME_LIMIT)
                                 .withFollowInterval(syncInterval)
-                                .withWarnings(LoggerFactory.getLogger(GrpcUpstream.class)::warn))
+                                .withWarnings(Logs.of(GrpcUpstream.class)::warn))
                 .withoutTimeLimit();
     }
 

@@ -12,12 +12,12 @@ import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.log.Logs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the proxy answer linearizable reads from memory ({@code --experimental-leasing-prefix}). Keeps a
@@ -34,7 +34,7 @@ final class Leasing {
     static final int TTL_SECONDS = 60;
     static final long RETRY_MILLIS = 1000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
+    private static final Logger LOG = Logs.of(Leasing.class);
 
     private final Upstream upstream;
     private final Timer timer;

@@ -10,20 +10,20 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * List of the proxies of a cluster, in keys below a prefix that they share. The entry of this proxy has a lease, so it
  * disappears with the proxy. Thread-safe.
  */
 final class Registry {
-    private static final Logger LOG = LoggerFactory.getLogger(Registry.class);
+    private static final Logger LOG = Logs.of(Registry.class);
     private static final long RETRY_MILLIS = 1000;
 
     private final Kv kv;

@@ -4,6 +4,7 @@ package dev.quorate.proxy.tcp;
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -29,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Forwards TCP connections to the members of a cluster. An endpoint that cannot be reached gets no connections until an
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class TcpGateway implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TcpGateway.class);
+    private static final Logger LOG = Logs.of(TcpGateway.class);
     private static final Duration RETRY_DELAY_DEFAULT = Duration.ofMinutes(5);
 
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);

@@ -3,6 +3,7 @@ package dev.quorate.raft.log;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * {@link LogFiles} in a directory.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * file is therefore opened for other purposes only before it is opened for writing.
  */
 final class DiskFiles implements LogFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskFiles.class);
+    private static final Logger LOG = Logs.of(DiskFiles.class);
     private static final int CHUNK_BYTES = 1 << 20;
     private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.WRITE);
     private static final Set<OpenOption> DIRECT =

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.log;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.LogFiles.LogFile;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the next file of the log in advance on its own thread, so that a durable write never waits for the allocation
@@ -20,7 +20,7 @@ final class FilePipeline implements AutoCloseable {
     /** Name of the prepared file. All readers, including etcd's, ignore files that do not end with .wal. */
     static final String NAME = "0.tmp";
 
-    private static final Logger LOG = LoggerFactory.getLogger(FilePipeline.class);
+    private static final Logger LOG = Logs.of(FilePipeline.class);
 
     private final LogFiles files;
     private final long size;

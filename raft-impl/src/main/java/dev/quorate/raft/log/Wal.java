@@ -3,6 +3,7 @@ package dev.quorate.raft.log;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.LogFiles.LogFile;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
@@ -21,7 +22,6 @@ import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Write-ahead log of a member in etcd's format. etcd's tools can read it, and it can read the log of an etcd member.
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class Wal implements RaftLog {
-    private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
+    private static final Logger LOG = Logs.of(Wal.class);
 
     /** Size after which a new file is started, as in etcd. */
     public static final long SEGMENT_BYTES = 64_000_000;

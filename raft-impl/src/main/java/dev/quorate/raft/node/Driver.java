@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.core.Ready;
 import dev.quorate.raft.core.Role;
@@ -16,14 +17,13 @@ import dev.quorate.raft.spi.StateSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Steps the core and dispatches its output to the log, the state machine and the other members. Confined to the thread
  * that runs the mailbox.
  */
 final class Driver {
-    private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
+    private static final Logger LOG = Logs.of(Driver.class);
 
     private final RaftConfig config;
     private final RaftCore core;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.core.TraceListener;
 import dev.quorate.raft.spi.Message;
 import java.util.EnumSet;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -33,7 +33,7 @@ final class ElectionLog implements TraceListener {
     private final Logger log;
 
     ElectionLog() {
-        this(LoggerFactory.getLogger(ElectionLog.class));
+        this(Logs.of(ElectionLog.class));
     }
 
     ElectionLog(Logger log) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.core.Role;
 import dev.quorate.raft.spi.MemberProgress;
@@ -9,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a leader give up leadership when its log or its state machine hangs. Heartbeats need no disk, so the followers
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the thread that runs the mailbox, except {@link #stalledWorkers}.
  */
 final class LeaderStallDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderStallDetector.class);
+    private static final Logger LOG = Logs.of(LeaderStallDetector.class);
 
     private final RaftCore core;
     private final LogTail tail;

@@ -12,6 +12,7 @@ import dev.quorate.api.security.PasswordHasher;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
+import dev.quorate.log.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.UserRecord;
 import dev.quorate.server.replication.Replication;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs users in. The password is checked on this member, outside the log. Then the login is replicated, so that all
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Logins {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int TOKEN_LETTERS = 16;
-    private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
+    private static final Logger LOG = Logs.of(Logins.class);
 
     private final AuthStore auth;
     private final Replication replication;

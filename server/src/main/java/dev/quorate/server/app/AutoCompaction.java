@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,6 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compacts old revisions automatically while this member is the leader. Retains a number of revisions or a period of
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * {@code revision.go}.
  */
 final class AutoCompaction {
-    private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
+    private static final Logger LOG = Logs.of(AutoCompaction.class);
     private static final long REVISION_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long PERIOD_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
     private static final int TICKS_PER_PERIOD = 10;

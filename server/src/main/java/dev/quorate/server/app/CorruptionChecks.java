@@ -10,6 +10,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.spi.PeerCallNames;
@@ -33,14 +34,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the checks for corruption while this member is the leader, and raises the alarm {@code CORRUPT} for the members
  * that they find. Thread-safe.
  */
 final class CorruptionChecks implements MemberHashes {
-    private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
+    private static final Logger LOG = Logs.of(CorruptionChecks.class);
 
     private final Membership membership;
     private final MvccStore store;

@@ -11,6 +11,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusListener;
 import dev.quorate.raft.spi.ConsensusStatus;
@@ -59,7 +60,6 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Running member of a cluster.
@@ -78,7 +78,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class Member {
-    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Logger LOG = Logs.of(Member.class);
     private static final long REMOVED_LINGER_MILLIS = 1000;
 
     private final MemberSettings settings;

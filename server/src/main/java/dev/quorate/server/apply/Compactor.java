@@ -2,6 +2,7 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -10,7 +11,6 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes the rows of compacted revisions from storage. Each step removes a few rows between two batches of entries, so
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class Compactor {
-    private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+    private static final Logger LOG = Logs.of(Compactor.class);
 
     private final MvccWriter writer;
     private final ScheduledExecutorService timer;

@@ -9,6 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.lease.Lessor;
+import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.index.IndexSize;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the key index and the leases within their share of the memory budget.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class KeyMemory {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyMemory.class);
+    private static final Logger LOG = Logs.of(KeyMemory.class);
 
     /** Memory of a key in the index, beside the key itself. */
     private static final int KEY_BYTES = 24;

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.membership.ServerVersion;
@@ -18,7 +19,6 @@ import dev.quorate.server.runtime.Headers;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -28,7 +28,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 @API(status = API.Status.INTERNAL)
 public final class MembershipApplier {
-    private static final Logger LOG = LoggerFactory.getLogger(MembershipApplier.class);
+    private static final Logger LOG = Logs.of(MembershipApplier.class);
 
     private final Membership membership;
     private final Headers headers;

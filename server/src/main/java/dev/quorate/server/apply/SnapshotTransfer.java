@@ -8,6 +8,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Snapshot;
@@ -27,7 +28,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots for followers that need truncated entries, and installs snapshots received from a leader.
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class SnapshotTransfer {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
+    private static final Logger LOG = Logs.of(SnapshotTransfer.class);
 
     private final MemberState state;
     private final @Nullable SnapshotFormat format;

@@ -26,6 +26,7 @@ import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.auth.AuthStore;
 import dev.quorate.lease.Lessor;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.AlarmRecords;
@@ -39,7 +40,6 @@ import dev.quorate.server.runtime.Headers;
 import dev.quorate.txn.TxnExecutor;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -47,7 +47,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  * the apply thread.
  */
 final class StateApplier implements CommandTarget {
-    private static final Logger LOG = LoggerFactory.getLogger(StateApplier.class);
+    private static final Logger LOG = Logs.of(StateApplier.class);
 
     private final MvccWriter keys;
     private final Lessor leases;

@@ -7,6 +7,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.rpc.WatchMethods;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -18,7 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the audit log on a thread of its own, {@value #INTERVAL_MILLIS} ms after a call at the latest.
@@ -34,7 +34,7 @@ public final class AuditLog implements Runnable {
     static final long PENDING_BYTES_MAX = 16 << 20;
     private static final long INTERVAL_MILLIS = 50;
     private static final int WRITE_CHARS_MAX = 1 << 16;
-    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+    private static final Logger LOG = Logs.of(AuditLog.class);
 
     private final AuditFile file;
     private final MemoryShare memory;

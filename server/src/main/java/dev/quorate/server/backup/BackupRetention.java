@@ -4,6 +4,7 @@ package dev.quorate.server.backup;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the backups of this cluster in a directory, and deletes those that a new one has replaced.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * {@link #lastMillis}.
  */
 final class BackupRetention {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupRetention.class);
+    private static final Logger LOG = Logs.of(BackupRetention.class);
 
     private final Path folder;
     private final SnapshotFormat format;

@@ -11,6 +11,7 @@ import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.config.BackupConfig;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a backup when the last one of the cluster is older than the interval.
@@ -44,7 +44,7 @@ public final class BackupSchedule implements AutoCloseable {
     /** Name of the call by which members ask each other for their last backup. */
     static final String CALL = "backup-status";
 
-    private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
+    private static final Logger LOG = Logs.of(BackupSchedule.class);
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final double NANOS_PER_SECOND = 1e9;

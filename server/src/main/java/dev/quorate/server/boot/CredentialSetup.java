@@ -5,7 +5,9 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.security.CredentialProvider;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Credentials;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,7 +16,6 @@ import java.util.ServiceLoader;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds password hasher and token signer on the class path, and reads the signing keys.
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code NewTokenProvider} in {@code server/auth/store.go}; the messages are those of etcd.
  */
 final class CredentialSetup {
-    private static final Logger LOG = LoggerFactory.getLogger(CredentialSetup.class);
+    private static final Logger LOG = Logs.of(CredentialSetup.class);
     private static final String INVALID = "auth: invalid auth options";
 
     private CredentialSetup() {}
@@ -68,12 +69,19 @@ final class CredentialSetup {
         }
     }
 
+    /** Tokens matter only if a client can send one. */
+    static void warnAboutTokens(MemberConfig config) {
+        if (config.service().auth().tokenType().equals("simple")
+                && !config.clients().listenUrls().isEmpty()) {
+            LOG.warn("simple token is not cryptographically signed");
+        }
+    }
+
     private static @Nullable TokenSigner signer(AuthConfig config, @Nullable CredentialProvider provider)
             throws IOException {
         Map<String, String> options = options(config.token());
         String type = config.tokenType();
         if (type.equals("simple")) {
-            LOG.warn("simple token is not cryptographically signed");
             return null;
         } else if (type.isEmpty()) {
             return new NoTokens();

@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.ConvertedStore;
@@ -24,7 +25,6 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Data directory of a member. The process holds locks on it and on the log directory.
@@ -43,7 +43,7 @@ public final class DataDir implements AutoCloseable {
     /** Name of the lock file in the directory of the log. */
     public static final String LOG_LOCK = "lock.tmp";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DataDir.class);
+    private static final Logger LOG = Logs.of(DataDir.class);
     private static final String LOCK = "LOCK";
 
     private final Path data;

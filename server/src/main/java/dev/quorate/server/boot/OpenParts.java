@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.log.Logs;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Parts of a member that are open. Closes them in reverse order. Thread-safe. */
 final class OpenParts implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenParts.class);
+    private static final Logger LOG = Logs.of(OpenParts.class);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private boolean closed;

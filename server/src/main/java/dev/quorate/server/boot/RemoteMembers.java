@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queries the members of an existing cluster, before this member is one of them. Blocks; used at the start only.
@@ -38,7 +38,7 @@ final class RemoteMembers {
     /** Timeout for members that have to run. */
     static final long REQUIRED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(RemoteMembers.class);
+    private static final Logger LOG = Logs.of(RemoteMembers.class);
     private static final ServerVersion MIN_CLUSTER_VERSION = new ServerVersion(3, 0, 0);
     private static final ServerVersion MAX_CLUSTER_VERSION = new ServerVersion(3, 7, 0);
     private static final ServerVersion NEXT_CLUSTER_VERSION = new ServerVersion(3, 8, 0);

@@ -15,6 +15,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.transport.MetricsEndpoint;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.raft.node.LogLimits;
@@ -55,7 +56,6 @@ import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Life cycle of a member: finds the adapters on the class path, opens storage and ports, and starts and closes the
@@ -71,7 +71,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class RunningMember implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
+    private static final Logger LOG = Logs.of(RunningMember.class);
 
     /** Lowest cluster version that this member can join. */
     private static final String MIN_CLUSTER_VERSION = "3.0.0";
@@ -260,6 +260,7 @@ public final class RunningMember implements AutoCloseable {
         PeerTls peerTls = certificates.peers();
         Threads threads = parts.own(new Threads(faults));
         Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords());
+        CredentialSetup.warnAboutTokens(config);
         steps.completed("load certificates and reserve ports");
         RemoteMembers remote = new RemoteMembers(
                 provider.orElse(null),

@@ -10,6 +10,7 @@ import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persistent state of a starting member: its storage, and either its log or, without a log, its initial cluster.
@@ -49,7 +49,7 @@ record StoredMember(
         @Nullable DataDir dataDir,
         @Nullable WalContent content,
         @Nullable ClusterBootstrap bootstrap) {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredMember.class);
+    private static final Logger LOG = Logs.of(StoredMember.class);
 
     /**
      * Opens the storage. A member without a log contacts the other members before it writes anything.

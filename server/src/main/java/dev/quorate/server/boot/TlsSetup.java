@@ -9,6 +9,7 @@ import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.TlsConfig;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads or creates the certificates of a member before its ports open.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code server/embed/etcd.go}; the messages are those of etcd.
  */
 final class TlsSetup {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsSetup.class);
+    private static final Logger LOG = Logs.of(TlsSetup.class);
 
     /** RFC 9113, section 9.2.2. */
     private static final List<String> SUITES_OF_HTTP2 =

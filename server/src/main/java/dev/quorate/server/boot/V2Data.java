@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.storage.StorageReader;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.Buckets;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds keys, users and roles of etcd's v2 store in a data directory. etcd keeps them only in the {@code .snap} files
@@ -32,7 +32,7 @@ public final class V2Data {
     static final String HOW_TO_DISCARD = "To discard them, start with --v2-deprecation=write-only-drop-data"
             + " (in a program: discardV2Data() of EmbeddedMember.Builder)";
 
-    private static final Logger LOG = LoggerFactory.getLogger(V2Data.class);
+    private static final Logger LOG = Logs.of(V2Data.class);
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int MARK_LENGTH_MAX = 32;
 

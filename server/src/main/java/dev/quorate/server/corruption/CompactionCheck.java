@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
+import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the hashes that members store during a compaction. All members compact the same revisions, so this check
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class CompactionCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(CompactionCheck.class);
+    private static final Logger LOG = Logs.of(CompactionCheck.class);
 
     private final MemberHashes hashes;
     private final Supplier<List<HashRecord>> compactions;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
+import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -16,7 +16,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 @API(status = API.Status.INTERNAL)
 public final class InitialCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(InitialCheck.class);
+    private static final Logger LOG = Logs.of(InitialCheck.class);
 
     /** Log message for each reason for which a running member may have no hash. Other reasons are not logged here. */
     private static final Map<String, String> FAILURES = Map.of(

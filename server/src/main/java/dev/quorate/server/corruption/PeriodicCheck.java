@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
+import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hashes the keys of all members at the current revision of the leader. A difference proves corruption only where both
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class PeriodicCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(PeriodicCheck.class);
+    private static final Logger LOG = Logs.of(PeriodicCheck.class);
 
     private final MemberHashes hashes;
     private final Supplier<CompletableFuture<Void>> linearizableRead;

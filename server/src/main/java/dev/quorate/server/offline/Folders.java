@@ -2,14 +2,14 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Operations on directories. */
 final class Folders {
-    private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
+    private static final Logger LOG = Logs.of(Folders.class);
 
     private Folders() {}
 

@@ -2,6 +2,7 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.boot.DataDir;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directories that a restore writes.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * directory, and the next restore deletes the files of this one.
  */
 final class RestoreFolders {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreFolders.class);
+    private static final Logger LOG = Logs.of(RestoreFolders.class);
     private static final String MEMBER = "member";
 
     private final Path data;

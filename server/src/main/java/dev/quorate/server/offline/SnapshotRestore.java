@@ -7,6 +7,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.log.Logs;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
@@ -20,7 +21,6 @@ import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates a data directory from a snapshot file of etcd or Quorate. The restored member belongs to a new cluster with
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class SnapshotRestore {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestore.class);
+    private static final Logger LOG = Logs.of(SnapshotRestore.class);
 
     private final Path snapshot;
     private final Path dataDir;

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.PasswordHasher;
+import dev.quorate.log.Logs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks and hashes passwords on an executor of its own.
@@ -43,7 +43,7 @@ public final class PasswordPool {
     private static final int COST_MAX = 16;
 
     private static final Pattern COST = Pattern.compile("\\$[^$]*\\$([0-9]{2})");
-    private static final Logger LOG = LoggerFactory.getLogger(PasswordPool.class);
+    private static final Logger LOG = Logs.of(PasswordPool.class);
 
     private final PasswordHasher hasher;
     private final int cost;

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.server.runtime.AsyncDelays;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership to another member. Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/server.go},
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class LeaderTransfers {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfers.class);
+    private static final Logger LOG = Logs.of(LeaderTransfers.class);
 
     private final Consensus consensus;
     private final Membership membership;

@@ -14,6 +14,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.log.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;
@@ -23,7 +24,6 @@ import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -33,7 +33,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 @API(status = API.Status.INTERNAL)
 public final class SlowRequests {
-    private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
+    private static final Logger LOG = Logs.of(SlowRequests.class);
 
     private final long expectedNanos;
     private final Metrics.Counter slow;

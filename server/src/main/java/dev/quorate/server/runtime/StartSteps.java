@@ -2,15 +2,15 @@
 package dev.quorate.server.runtime;
 
 import dev.quorate.api.platform.Clock;
+import dev.quorate.log.Logs;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs at debug level how long each step of a start took. Not thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class StartSteps {
-    private static final Logger LOG = LoggerFactory.getLogger(StartSteps.class);
+    private static final Logger LOG = Logs.of(StartSteps.class);
 
     private final Clock clock;
     private long since;

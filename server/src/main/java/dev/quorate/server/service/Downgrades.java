@@ -7,6 +7,7 @@ import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.schema.Command;
@@ -17,14 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Validates, enables and cancels downgrades of the cluster version. Thread-safe. Source: etcd v3.7.1,
  * {@code server/etcdserver/v3_server.go}, {@code server/etcdserver/version/version.go}.
  */
 final class Downgrades {
-    private static final Logger LOG = LoggerFactory.getLogger(Downgrades.class);
+    private static final Logger LOG = Logs.of(Downgrades.class);
 
     private final Membership membership;
     private final Proposals proposals;

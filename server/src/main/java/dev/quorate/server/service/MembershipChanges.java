@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.StartedQuorum;
 import dev.quorate.raft.spi.ConfChange;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Validates and proposes configuration changes.
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}.
  */
 final class MembershipChanges {
-    private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
+    private static final Logger LOG = Logs.of(MembershipChanges.class);
 
     /** Minimum duration after which a connection counts as healthy. */
     private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -7,6 +7,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
@@ -27,7 +28,6 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles calls from other members. The handlers are registered before the transport starts to listen. Calls that need
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class PeerCallHandlers {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerCallHandlers.class);
+    private static final Logger LOG = Logs.of(PeerCallHandlers.class);
 
     private final Membership membership;
     private volatile @Nullable HandlerServices handlerServices;

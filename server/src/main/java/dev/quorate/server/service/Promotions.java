@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.schema.MemberRecords;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Promotes learners. Only the leader tracks their progress, so other members have to call it.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Source: etcd v3.7.1, {@code PromoteMember} in {@code server/etcdserver/server.go}.
  */
 final class Promotions {
-    private static final Logger LOG = LoggerFactory.getLogger(Promotions.class);
+    private static final Logger LOG = Logs.of(Promotions.class);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Membership membership;

@@ -9,6 +9,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.apply.MemberState;
@@ -24,14 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Streams snapshots of the store to clients. Reads from a view of storage, so it does not delay the apply thread.
  * Thread-safe.
  */
 final class SnapshotSender {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+    private static final Logger LOG = Logs.of(SnapshotSender.class);
 
     /** Same size as in etcd. */
     private static final int CHUNK_BYTES = 32 << 10;

@@ -7,6 +7,7 @@ import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.membership.VersionDecision;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the cluster version. The leader asks all members for their server version and proposes the resulting
@@ -39,7 +39,7 @@ public final class VersionMonitor {
     /** Interval at which {@link #update} must be called. */
     public static final long INTERVAL_MILLIS = 4000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(VersionMonitor.class);
+    private static final Logger LOG = Logs.of(VersionMonitor.class);
 
     private final Membership membership;
     private final LeaderTracker leaders;

@@ -8,6 +8,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Files of the snapshots that leaders have sent to this member. A file is removed when its snapshot is installed.
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class ReceivedSnapshots implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ReceivedSnapshots.class);
+    private static final Logger LOG = Logs.of(ReceivedSnapshots.class);
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.snap\\.db");
     private static final String TEMPORARY_PREFIX = "tmp";
     private static final int CHUNK_BYTES = 64 << 10;

@@ -3,13 +3,13 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Locale;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles exceptions on event loops by the rule of {@link FaultHandler}: an exception closes the call or connection
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param faults stops the member
  */
 record CallGuard(FaultHandler faults) {
-    private static final Logger LOG = LoggerFactory.getLogger(CallGuard.class);
+    private static final Logger LOG = Logs.of(CallGuard.class);
 
     /** Closes a call after its listener or response has thrown an exception. */
     void failed(ServerCall<?, ?> call, Throwable cause) {

@@ -3,17 +3,17 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.log.Logs;
 import dev.quorate.wire.rpc.CallStats;
 import io.grpc.ServerCall;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Logs slow unary calls; with log level debug, all of them. Thread-safe. */
 final class CallLog {
-    private static final Logger LOG = LoggerFactory.getLogger(CallLog.class);
+    private static final Logger LOG = Logs.of(CallLog.class);
 
     private final CallStats stats;
 

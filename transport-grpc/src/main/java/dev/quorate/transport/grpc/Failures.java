@@ -4,17 +4,17 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts failures to gRPC statuses, with the codes and texts of etcd and grpc-go. */
 final class Failures {
-    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+    private static final Logger LOG = Logs.of(Failures.class);
 
     /** Text of protobuf-go for all malformed messages. */
     private static final String MALFORMED = "proto: cannot parse invalid wire-format data";

@@ -15,6 +15,7 @@ import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -51,11 +52,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The client ports of a member and their event loops. */
 final class GrpcListeners implements ApiTransport.Running {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcListeners.class);
+    private static final Logger LOG = Logs.of(GrpcListeners.class);
 
     private static final int TICK_MILLIS = 500;
 

@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Health;
+import dev.quorate.log.Logs;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -11,11 +12,10 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Service {@code grpc.health.v1.Health}. As in etcd, only the server as a whole has a status. */
 final class HealthMethods extends HealthGrpc.HealthImplBase {
-    private static final Logger LOG = LoggerFactory.getLogger(HealthMethods.class);
+    private static final Logger LOG = Logs.of(HealthMethods.class);
 
     private final HealthStatusManager statuses = new HealthStatusManager();
     private final HealthGrpc.HealthImplBase service = (HealthGrpc.HealthImplBase) statuses.getHealthService();

@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.transport.HttpEndpoint;
+import dev.quorate.log.Logs;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,14 +23,13 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Relays HTTP connections to the HTTP endpoint, which is in the same JVM. The endpoint is started by the first
  * connection, since many servers serve only gRPC.
  */
 final class HttpRelay implements HttpSide {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpRelay.class);
+    private static final Logger LOG = Logs.of(HttpRelay.class);
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
     private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);

@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyServerBuilder;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -46,7 +46,7 @@ import org.slf4j.event.Level;
  * <p>Uses internals of grpc-netty.
  */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private static final Logger LOG = LoggerFactory.getLogger(SharedPort.class);
+    private static final Logger LOG = Logs.of(SharedPort.class);
     private static final int DETECTION_SECONDS_MAX = 3;
 
     /** Time limit for the first request, unless a handshake has to come first. */

@@ -2,6 +2,7 @@
 package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
@@ -25,7 +26,6 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Peer transport without the network: tracks the peers, queues messages to them, and runs snapshot transfers.
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public abstract class AbstractPeerTransport<P extends RemotePeer> implements PeerTransport, PeerCalls {
-    private static final Logger LOG = LoggerFactory.getLogger(AbstractPeerTransport.class);
+    private static final Logger LOG = Logs.of(AbstractPeerTransport.class);
 
     /** Limit for peers that are not members. Any process that knows the cluster id can become one. */
     private static final int NON_MEMBERS_MAX = 64;

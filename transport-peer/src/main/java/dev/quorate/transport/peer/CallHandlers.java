@@ -3,6 +3,7 @@ package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls.Handler;
@@ -12,12 +13,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Handlers of calls from other members, by name. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class CallHandlers {
-    private static final Logger LOG = LoggerFactory.getLogger(CallHandlers.class);
+    private static final Logger LOG = Logs.of(CallHandlers.class);
 
     private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import java.time.Duration;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning if the clocks of this member and of another one differ by more than a second. Confined to the event
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class ClockDriftCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(ClockDriftCheck.class);
+    private static final Logger LOG = Logs.of(ClockDriftCheck.class);
     private static final long DRIFT_MILLIS_MAX = 1_000; // as in etcd
 
     private final long peerId;

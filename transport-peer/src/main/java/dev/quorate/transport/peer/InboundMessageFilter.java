@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.GuardedReceiver;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
@@ -16,7 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes messages from other members to the receiver. Drops messages from removed members, messages to other members,
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class InboundMessageFilter {
-    private static final Logger LOG = LoggerFactory.getLogger(InboundMessageFilter.class);
+    private static final Logger LOG = Logs.of(InboundMessageFilter.class);
 
     /** Types that a follower forwards to the leader with the original sender. */
     private static final Set<MessageType> FORWARDED =

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerIdentity;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Identity of this member as sent with each request, and the check of the identity of other members. Transports add the
@@ -28,7 +28,7 @@ public class LocalIdentity {
     /** Version assumed for a member that sends no version: etcd before 2.1. */
     private static final String OLDEST_VERSION = "2.0.0";
 
-    private static final Logger LOG = LoggerFactory.getLogger(LocalIdentity.class);
+    private static final Logger LOG = Logs.of(LocalIdentity.class);
 
     private final PeerIdentity identity;
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerObserver;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether a peer is connected, and since when. Written by the event loop, readable from any thread.
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class PeerStatus {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerStatus.class);
+    private static final Logger LOG = Logs.of(PeerStatus.class);
 
     private final long peerId;
     private final PeerObserver observer;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerObserver;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Another member: its send queues, and the reports about it to the receiver. Transports add the connections.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public abstract class RemotePeer {
-    private static final Logger LOG = LoggerFactory.getLogger(RemotePeer.class);
+    private static final Logger LOG = Logs.of(RemotePeer.class);
 
     private final long id;
     private final InboundMessageFilter filter;

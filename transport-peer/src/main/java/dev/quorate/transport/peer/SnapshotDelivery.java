@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -18,7 +18,7 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 @API(status = API.Status.INTERNAL)
 public final class SnapshotDelivery {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDelivery.class);
+    private static final Logger LOG = Logs.of(SnapshotDelivery.class);
 
     private final LocalIdentity identity;
     private final InboundMessageFilter filter;

@@ -2,6 +2,7 @@
 package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
@@ -10,7 +11,6 @@ import java.io.InputStream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends one snapshot to one peer, on a thread of its own that blocks while the network accepts no more data.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public abstract class SnapshotSender {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+    private static final Logger LOG = Logs.of(SnapshotSender.class);
     private static final int CHUNK_BYTES = 128 << 10;
 
     private final Message message;

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.log.Logs;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Threads that send and receive snapshots, one for each transfer. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class SnapshotThreads {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotThreads.class);
+    private static final Logger LOG = Logs.of(SnapshotThreads.class);
     private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final InboundMessageFilter filter;

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.memory.Outboxes;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
@@ -34,7 +35,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One request and its reply. Confined to the event loop of the connection. */
 final class HttpExchange {
@@ -56,7 +56,7 @@ final class HttpExchange {
             Function<SocketAddress, Connection> connections,
             Outboxes outboxes) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+    private static final Logger LOG = Logs.of(HttpExchange.class);
     private static final DateTimeFormatter HTTP_DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9!$%&'()*+,.:;=\\[\\]_~-]*");

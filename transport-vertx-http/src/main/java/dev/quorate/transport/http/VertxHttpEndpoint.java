@@ -9,6 +9,7 @@ import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.ListenerSettings;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.gateway.GatewayRoutes;
 import dev.quorate.transport.http.route.RouteSet;
 import dev.quorate.transport.http.route.Router;
@@ -35,7 +36,6 @@ import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves HTTP on the client port, with Vert.x. It listens at a Netty {@code LocalAddress}; the transport that owns the
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.INTERNAL)
 public final class VertxHttpEndpoint implements HttpEndpoint {
-    private static final Logger LOG = LoggerFactory.getLogger(VertxHttpEndpoint.class);
+    private static final Logger LOG = Logs.of(VertxHttpEndpoint.class);
 
     /** Limit of Go's {@code net/http} for the request line and the headers. */
     private static final int HEAD_BYTES_MAX = 1 << 20;

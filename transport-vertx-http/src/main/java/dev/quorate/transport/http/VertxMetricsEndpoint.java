@@ -10,6 +10,7 @@ import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Router;
 import dev.quorate.transport.http.socket.SocketTransport;
 import dev.quorate.transport.http.status.ProxyRoutes;
@@ -27,14 +28,13 @@ import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ports for metrics and health checks, with an event loop of their own, so that load of clients does not delay them.
  */
 @API(status = API.Status.INTERNAL)
 public final class VertxMetricsEndpoint implements MetricsEndpoint {
-    private static final Logger LOG = LoggerFactory.getLogger(VertxMetricsEndpoint.class);
+    private static final Logger LOG = Logs.of(VertxMetricsEndpoint.class);
     private static final int START_SECONDS_MAX = 10;
     private static final int STOP_SECONDS_MAX = 1;
     private static final int HANDSHAKE_SECONDS_MAX = 10;

@@ -4,6 +4,7 @@ package dev.quorate.transport.http;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.Outbox;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
@@ -22,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Request to the gateway over a WebSocket: the messages of the client are the body of the request, and each line of the
@@ -35,7 +35,7 @@ final class WebSocketExchange {
     /** The subprotocol that precedes a token. */
     static final String BEARER = "Bearer";
 
-    private static final Logger LOG = LoggerFactory.getLogger(WebSocketExchange.class);
+    private static final Logger LOG = Logs.of(WebSocketExchange.class);
     private static final String GATEWAY = "/v3/";
 
     private final ServerWebSocket socket;

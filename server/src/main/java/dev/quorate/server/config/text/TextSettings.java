@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.config.text;
 
+import dev.quorate.log.Logs;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
-import org.slf4j.LoggerFactory;
 
 /**
  * Settings of a member as the server takes them: by the names of its flags, or from its configuration file.
@@ -89,7 +89,7 @@ public final class TextSettings {
         MemberFlags.Result result = MemberFlags.read(in, base);
         List<String> all = new ArrayList<>(warnings);
         all.addAll(in.warnings());
-        all.forEach(LoggerFactory.getLogger(TextSettings.class)::warn);
+        all.forEach(Logs.of(TextSettings.class)::warn);
         return result;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.log.Logs;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,14 +16,13 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rules of {@link dev.quorate.raft.spi.GuardedReceiver} to exceptions of gRPC callbacks. gRPC alone would
  * close the call after each exception, even an {@link Error}, and continue.
  */
 final class CallExceptionInterceptor implements ServerInterceptor, ClientInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(CallExceptionInterceptor.class);
+    private static final Logger LOG = Logs.of(CallExceptionInterceptor.class);
 
     private final PeerEventLoop loop;
 

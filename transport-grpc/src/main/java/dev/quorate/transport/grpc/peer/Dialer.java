@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -11,14 +12,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Dials a member while there is no stream to it: its URLs in turn, and all addresses of each URL. Confined to the event
  * loop.
  */
 final class Dialer {
-    private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
+    private static final Logger LOG = Logs.of(Dialer.class);
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100); // as in etcd
     private static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
 

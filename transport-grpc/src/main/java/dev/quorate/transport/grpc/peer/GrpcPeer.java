@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;
 import dev.quorate.transport.peer.OutboundMessage;
@@ -9,7 +10,6 @@ import io.grpc.Status;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connections to another member. Each side dials while it has no stream, so there may be two streams for a while.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>A peer that is not a member is not dialled. It receives messages over the stream that it has opened.
  */
 final class GrpcPeer extends RemotePeer {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcPeer.class);
+    private static final Logger LOG = Logs.of(GrpcPeer.class);
     private static final String STREAM_NAME = "stream Messages";
 
     private final long messageBytesMax;

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -20,11 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Client and server of the gRPC peer protocol. */
 final class GrpcPeerTransport extends AbstractPeerTransport<GrpcPeer> {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcPeerTransport.class);
+    private static final Logger LOG = Logs.of(GrpcPeerTransport.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long STOP_SECONDS_MAX = 5;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.log.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -23,14 +24,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Event loop of the peer transport, on epoll where available. The state of all peers is confined to it. Thread-safe;
  * tasks are dropped after {@link #close}.
  */
 final class PeerEventLoop implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerEventLoop.class);
+    private static final Logger LOG = Logs.of(PeerEventLoop.class);
     private static final long STOP_SECONDS_MAX = 5;
 
     private final Consumer<Throwable> failed;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.transport.peer.CallHandlers;
 import dev.quorate.transport.peer.SnapshotThreads;
@@ -13,11 +14,10 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The gRPC service of the peer port. Confined to the event loop. */
 final class PeerService {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
+    private static final Logger LOG = Logs.of(PeerService.class);
 
     private final PeerContext context;
     private final LongFunction<@Nullable GrpcPeer> peers;

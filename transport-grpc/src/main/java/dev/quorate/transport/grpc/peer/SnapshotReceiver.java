@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -17,7 +18,6 @@ import io.grpc.Status;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives one snapshot: the event loop receives the chunks, a thread of its own passes the content to the receiver.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code snapshotHandler} in {@code rafthttp/http.go}.
  */
 final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> implements IncomingSnapshots.Transfer {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+    private static final Logger LOG = Logs.of(SnapshotReceiver.class);
 
     private static final int UNREAD_CHUNKS_MAX = 8;
 

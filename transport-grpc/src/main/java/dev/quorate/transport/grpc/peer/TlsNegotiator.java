@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
@@ -16,7 +17,6 @@ import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  * {@link javax.net.ssl.SSLEngine} and runs certificate checks outside of the event loop.
  */
 final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsNegotiator.class);
+    private static final Logger LOG = Logs.of(TlsNegotiator.class);
 
     private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
             InternalProtocolNegotiators.serverPlaintext();

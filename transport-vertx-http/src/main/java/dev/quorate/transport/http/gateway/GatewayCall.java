@@ -13,6 +13,7 @@ import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.rpc.ElectionMethods;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
@@ -35,7 +36,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
@@ -65,7 +65,7 @@ final class GatewayCall {
             Executor pool,
             CallMonitoring monitoring) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
+    private static final Logger LOG = Logs.of(GatewayCall.class);
 
     /** Longest request that is decoded in one step on the event loop. */
     private static final int SHORT_BYTES = 64 << 10;

@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Status of a failed request.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param message text for the client
  */
 record GatewayStatus(StatusCode code, String message) {
-    private static final Logger LOG = LoggerFactory.getLogger(GatewayStatus.class);
+    private static final Logger LOG = Logs.of(GatewayStatus.class);
 
     /** Returns the status for a failure. Rethrows an {@link Error}, which is not a failure of the request alone. */
     static GatewayStatus of(Throwable failure) {

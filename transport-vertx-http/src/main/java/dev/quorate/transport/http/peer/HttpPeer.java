@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.peer;
 
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.InboundMessageFilter;
 import dev.quorate.transport.peer.OutboundMessage;
@@ -9,7 +10,6 @@ import dev.quorate.transport.peer.RemotePeer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connections to another member: two streams in each direction, and POST requests while the other member has not
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code rafthttp/peer.go}, {@code rafthttp/remote.go}.
  */
 final class HttpPeer extends RemotePeer {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpPeer.class);
+    private static final Logger LOG = Logs.of(HttpPeer.class);
 
     private final InboundMessageFilter filter;
     private final UrlPicker picker;

@@ -3,6 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Client and server of etcd's peer protocol.
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code rafthttp/transport.go}.
  */
 final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements PeerRegistry {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpPeerTransport.class);
+    private static final Logger LOG = Logs.of(HttpPeerTransport.class);
     private static final int START_SECONDS_MAX = 10;
     private static final int STOP_SECONDS_MAX = 5;
     private static final long TICK_MILLIS = 500;

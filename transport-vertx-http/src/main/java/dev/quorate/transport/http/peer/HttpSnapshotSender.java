@@ -3,6 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerUrl;
@@ -20,11 +21,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sends a snapshot as the body of a POST request: the message with its length, then the content. */
 final class HttpSnapshotSender extends SnapshotSender {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpSnapshotSender.class);
+    private static final Logger LOG = Logs.of(HttpSnapshotSender.class);
     private static final int CHUNKS_IN_FLIGHT_MAX = 4;
     private static final long WRITE_SECONDS_MAX = 60;
 

@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
@@ -31,11 +32,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Event loop of the peer transport and its two HTTP clients. Thread-safe, except for {@link #request}. */
 final class PeerNetwork {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+    private static final Logger LOG = Logs.of(PeerNetwork.class);
     private static final int CONNECTIONS_PER_URL_MAX = 64;
     private static final int CHUNK_BYTES_MAX = 128 << 10;
 

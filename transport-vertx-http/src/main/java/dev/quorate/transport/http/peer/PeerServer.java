@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves requests on the peer port. Confined to the event loop.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code rafthttp/http.go}, {@code etcdhttp/peer.go}, {@code lease/leasehttp/http.go}.
  */
 final class PeerServer {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+    private static final Logger LOG = Logs.of(PeerServer.class);
 
     private static final long CALL_BYTES_MAX = 64 << 10;
     private static final String SNAPSHOT_PATH = "/raft/snapshot";

@@ -3,6 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
@@ -11,7 +12,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages by POST to a member that has not dialled this one. Sends one at a time, which keeps their order.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Pipeline {
     static final String NAME = "pipeline";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
+    private static final Logger LOG = Logs.of(Pipeline.class);
     private static final long RESPONSE_MILLIS_MAX = TimeUnit.SECONDS.toMillis(5);
 
     private final HttpPeer peer;

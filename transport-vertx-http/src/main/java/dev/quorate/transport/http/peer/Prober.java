@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Probes a member periodically: measures the round trip time and compares the clocks. Confined to the event loop.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code rafthttp/probing_status.go}.
  */
 final class Prober {
-    private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
+    private static final Logger LOG = Logs.of(Prober.class);
     private static final long INTERVAL_MILLIS = 4_000; // as in etcd: shorter than the idle timeout of connections
     private static final long RESPONSE_MILLIS_MAX = 5_000;
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);

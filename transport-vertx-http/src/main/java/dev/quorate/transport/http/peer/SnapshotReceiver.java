@@ -4,6 +4,7 @@ package dev.quorate.transport.http.peer;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -15,7 +16,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives one snapshot, on a thread of its own.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code snapshotHandler} in {@code rafthttp/http.go}.
  */
 final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+    private static final Logger LOG = Logs.of(SnapshotReceiver.class);
 
     /** As in etcd. Applies to the message only; the content after it has no limit. */
     private static final long MESSAGE_BYTES_MAX = 64L << 20;

@@ -3,6 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import io.vertx.core.Promise;
@@ -14,7 +15,6 @@ import java.net.ConnectException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads one stream of another member: dials, receives messages, and dials again when the stream ends. Confined to the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Source: etcd v3.7.1, {@code rafthttp/stream.go}.
  */
 final class StreamReader {
-    private static final Logger LOG = LoggerFactory.getLogger(StreamReader.class);
+    private static final Logger LOG = Logs.of(StreamReader.class);
     private static final long REDIAL_MILLIS_MIN = 100; // as in etcd
     private static final long REDIAL_MILLIS_MAX = 400;
 

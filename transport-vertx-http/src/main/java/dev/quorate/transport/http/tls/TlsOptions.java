@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.tls;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
@@ -14,7 +15,6 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  */
 @API(status = API.Status.INTERNAL)
 public final class TlsOptions extends JdkSSLEngineOptions {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsOptions.class);
+    private static final Logger LOG = Logs.of(TlsOptions.class);
 
     /** Start of the message by which the JDK reports an alert of TLS. */
     private static final String RECEIVED_ALERT = "Received fatal alert: ";

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/**
+ * The loggers of all modules. Nothing else in this module uses SLF4J; a module that logs depends on it itself.
+ *
+ * <p>Starting point: {@link dev.quorate.log.Logs}.
+ */
+@NullMarked
+package dev.quorate.log;
+
+import org.jspecify.annotations.NullMarked;
