@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** One small API for a store that is embedded or remote. */
+/**
+ * The Java API: one blocking interface to a store in memory, on disk or in other processes.
+ *
+ * <p>Starting point: {@link dev.quorate.Quorate}.
+ */
 @NullMarked
 package dev.quorate;
 

@@ -109,7 +109,17 @@ class ArchitectureTest {
                         5),
                 new Line(List.of("dev.quorate.recipe"), List.of(API), 5),
                 line("guest", ""),
-                new Line(List.of("dev.quorate"), List.of(API, "dev.quorate.recipe"), 1),
+                line("namespace", ""),
+                line("spi", "recipe"),
+                new Line(
+                        List.of("dev.quorate"),
+                        List.of(
+                                API,
+                                "dev.quorate.guest",
+                                "dev.quorate.namespace",
+                                "dev.quorate.recipe",
+                                "dev.quorate.spi"),
+                        10),
                 new Line(List.of("dev.quorate.keys.v2"), List.of(API), 20),
                 new Line(
                         List.of("dev.quorate.server.transfer"),
@@ -172,7 +182,7 @@ class ArchitectureTest {
                 line("server.boot", """
                         schema membership raft.log raft.node server.audit server.backup server.config server.corruption
                         server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
-                line("server.embed", "server.config.. server.boot"),
+                line("server.embed", "spi server.config.. server.boot"),
                 line("server.offline", """
                         schema mvcc membership raft.log
                         server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));
@@ -328,7 +338,10 @@ class ArchitectureTest {
                                 "com.fasterxml.jackson.."),
                         6),
                 new Line(List.of("dev.quorate.proxy.tcp"), List.of(API, SLF4J, SOCKET, "io.netty.."), 5),
-                new Line(List.of("dev.quorate.proxy.service"), List.of(API, SLF4J, "com.fasterxml.jackson.core.."), 20),
+                new Line(
+                        List.of("dev.quorate.proxy.service"),
+                        List.of(API, SLF4J, "dev.quorate.namespace", "com.fasterxml.jackson.core.."),
+                        20),
                 new Line(
                         List.of("dev.quorate.proxy.cluster"),
                         List.of(

@@ -6,11 +6,9 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
-import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
-import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchResponse;
-import java.util.List;
+import dev.quorate.namespace.Namespace;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -44,13 +42,13 @@ record AdaptedUpstream(Upstream members, Namespace namespace, boolean ordered, A
     public Kv kv(Caller caller) {
         Kv kv = members.kv(caller);
         Kv adapted = ordered ? new OrderedKv(kv, latestRevision) : kv;
-        return hasNamespace() ? new NamespacedKv(adapted, namespace) : adapted;
+        return hasNamespace() ? namespace.exceptRangeStreams(adapted) : adapted;
     }
 
     @Override
     public Leases leases(Caller caller) {
         Leases leases = members.leases(caller);
-        return hasNamespace() ? new NamespacedLeases(leases, namespace) : leases;
+        return hasNamespace() ? namespace.of(leases) : leases;
     }
 
     @Override
@@ -58,17 +56,7 @@ record AdaptedUpstream(Upstream members, Namespace namespace, boolean ordered, A
         if (!hasNamespace()) {
             return members.watch(caller, request, responses);
         }
-        KeyRange range = namespace.add(request.range());
-        List<WatchFilter> filters = request.filters();
-        WatchCreateRequest added = new WatchCreateRequest(
-                range,
-                request.startRevision(),
-                request.progressNotify(),
-                filters,
-                request.prevKv(),
-                request.watchId(),
-                request.fragment());
-        return members.watch(caller, added, new Responses() {
+        return members.watch(caller, namespace.add(request), new Responses() {
             @Override
             public void onResponse(WatchResponse response) {
                 responses.onResponse(namespace.remove(response));

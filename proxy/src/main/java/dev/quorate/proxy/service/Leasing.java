@@ -13,6 +13,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.log.Logs;
+import dev.quorate.namespace.Namespace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

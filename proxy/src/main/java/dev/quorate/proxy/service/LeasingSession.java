@@ -21,6 +21,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.namespace.Namespace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.proxy.service;
+package dev.quorate.namespace;
 
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseGrantRequest;

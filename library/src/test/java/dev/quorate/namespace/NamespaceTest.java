@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.proxy.service;
+package dev.quorate.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.proxy.service;
+package dev.quorate.namespace;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
@@ -18,9 +22,13 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +38,62 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the prefix
  */
-record Namespace(Bytes prefix) {
-    KeyRange add(KeyRange range) {
+@API(status = API.Status.INTERNAL)
+public record Namespace(Bytes prefix) {
+    /** Returns the services in this namespace. */
+    public Services of(Services all) {
+        return prefix.isEmpty() ? all : new NamespacedServices(all, this);
+    }
+
+    /** Returns the leases, with only their keys in this namespace. */
+    public Leases of(Leases all) {
+        return new NamespacedLeases(all, this);
+    }
+
+    /** Returns the keys as etcd's proxy shows them: range streams are outside the namespace. */
+    public Kv exceptRangeStreams(Kv all) {
+        return new NamespacedKv(all, this, false);
+    }
+
+    /** Like {@code thenApply}, but cancelling the result cancels the call, and a failure is not wrapped. */
+    static <A, B> CompletableFuture<B> map(CompletableFuture<A> call, Function<A, B> change) {
+        if (call.isDone() && !call.isCompletedExceptionally()) {
+            return call.thenApply(change);
+        }
+        CompletableFuture<B> result = new CompletableFuture<>();
+        var unused = call.thenApply(change).whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(EtcdException.causeOf(failure));
+            }
+        });
+        unused = result.whenComplete((value, failure) -> {
+            if (result.isCancelled()) {
+                call.cancel(false);
+            }
+        });
+        return result;
+    }
+
+    Bytes add(Bytes key) {
+        return prefix.concat(key);
+    }
+
+    /** Adds the prefix to the range of a watcher. */
+    public WatchCreateRequest add(WatchCreateRequest request) {
+        return new WatchCreateRequest(
+                add(request.range()),
+                request.startRevision(),
+                request.progressNotify(),
+                request.filters(),
+                request.prevKv(),
+                request.watchId(),
+                request.fragment());
+    }
+
+    /** Adds the prefix to a range. One without an end ends with the namespace. */
+    public KeyRange add(KeyRange range) {
         Bytes end = range.end();
         if (range.isFromKey()) {
             end = KeyRange.prefix(prefix).end();
@@ -93,7 +155,8 @@ record Namespace(Bytes prefix) {
         return changed;
     }
 
-    Bytes remove(Bytes key) {
+    /** Removes the prefix from a key that has it. */
+    public Bytes remove(Bytes key) {
         return key.slice(prefix.length(), key.length());
     }
 
@@ -101,7 +164,7 @@ record Namespace(Bytes prefix) {
         return kv == null ? null : strip(kv);
     }
 
-    private KeyValue strip(KeyValue kv) {
+    KeyValue strip(KeyValue kv) {
         return new KeyValue(
                 remove(kv.key()), kv.createRevision(), kv.modRevision(), kv.version(), kv.value(), kv.lease());
     }
@@ -138,7 +201,8 @@ record Namespace(Bytes prefix) {
         return new TxnResponse(response.header(), response.succeeded(), responses);
     }
 
-    WatchResponse remove(WatchResponse response) {
+    /** Removes the prefix from the keys of events. */
+    public WatchResponse remove(WatchResponse response) {
         List<Bytes> events = new ArrayList<>();
         for (Event event : response.events()) {
             KeyValue previous = remove(event.prevKv());

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.recipe.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Environment of the calls and recipes of one {@link Quorate}. Each namespace has its own. Thread-safe. */
+final class Context {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Client client;
+    private final Services services;
+    private final @Nullable Context parent;
+    private volatile boolean closed;
+
+    Context(Client client) {
+        this(client, client.store.services(), null);
+    }
+
+    private Context(Client client, Services services, @Nullable Context parent) {
+        this.client = client;
+        this.services = services;
+        this.parent = parent;
+    }
+
+    /** Returns a context with other services, which ends with this one. */
+    Context child(Services narrowed) {
+        return new Context(client, narrowed, this);
+    }
+
+    /** Returns what all namespaces of the client share. */
+    Client client() {
+        return client;
+    }
+
+    /**
+     * Returns the services in the namespace. Their futures complete on the threads of a member or a connection, where
+     * no code of the user may run. They work until everything that is {@linkplain #track tracked} has ended.
+     */
+    Services services() {
+        return services;
+    }
+
+    /** Returns the executor for the code of the user. */
+    Executor executor() {
+        return client.executor;
+    }
+
+    Scheduler scheduler() {
+        return client.scheduler;
+    }
+
+    Duration timeLimit() {
+        return Duration.ofNanos(client.limitNanos);
+    }
+
+    Duration ttl() {
+        return client.ttl;
+    }
+
+    /**
+     * Has {@link #close} run an action, unless it is {@linkplain #untrack untracked} before. The action may block.
+     *
+     * @throws IllegalStateException if this context is closed; the action is not run then
+     */
+    void track(Runnable end) {
+        client.track(end, this);
+    }
+
+    void untrack(Runnable end) {
+        client.untrack(end);
+    }
+
+    boolean isClosed() {
+        return closed || (parent != null && parent.isClosed());
+    }
+
+    void requireOpen() {
+        if (isClosed()) {
+            throw new IllegalStateException("the store is closed");
+        }
+    }
+
+    void close() {
+        closed = true;
+        client.close(parent == null);
+    }
+
+    /**
+     * Waits for a future without a limit. An interrupt cancels it.
+     *
+     * @throws QuorateException if it fails
+     */
+    <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (InterruptedException e) {
+            future.cancel(false);
+            throw e;
+        } catch (ExecutionException | CancellationException e) {
+            throw failure(causeOf(e), false);
+        }
+    }
+
+    /** Like {@link #await(CompletableFuture)}, but the end of a time cancels the future too. */
+    <T> T await(CompletableFuture<T> future, long nanos) throws InterruptedException, TimeoutException {
+        try {
+            return future.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException | TimeoutException e) {
+            future.cancel(false);
+            throw e;
+        } catch (ExecutionException | CancellationException e) {
+            throw failure(causeOf(e), false);
+        }
+    }
+
+    /** Makes a call that changes nothing, and repeats it until the time limit while the store is unavailable. */
+    <T> T read(Supplier<CompletableFuture<T>> call) {
+        return call(call, false);
+    }
+
+    /**
+     * Makes a call that takes effect at most once.
+     *
+     * @throws UnknownOutcomeException if it has failed but may take effect
+     */
+    <T> T write(Supplier<CompletableFuture<T>> call) {
+        return call(call, true);
+    }
+
+    private <T> T call(Supplier<CompletableFuture<T>> call, boolean write) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw failure(new InterruptedException("the thread is interrupted"), false);
+        }
+        CompletableFuture<T> first = call.get();
+        if (first.isDone() && !first.isCompletedExceptionally()) {
+            return first.join();
+        }
+        return finish(first, call, write);
+    }
+
+    private <T> T finish(CompletableFuture<T> first, Supplier<CompletableFuture<T>> call, boolean write) {
+        boolean remote = client.store.remote();
+        long deadline = scheduler().nanos() + client.limitNanos;
+        CompletableFuture<T> attempt = first;
+        while (true) {
+            try {
+                // A remote call ends by itself, and only then is it known whether it was sent.
+                return remote
+                        ? attempt.get()
+                        : attempt.get(deadline - scheduler().nanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                attempt.cancel(false);
+                throw interrupted(e, write);
+            } catch (TimeoutException e) {
+                attempt.cancel(false);
+                throw failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), write);
+            } catch (ExecutionException | CancellationException e) {
+                Throwable cause = causeOf(e);
+                boolean late = deadline - scheduler().nanos() <= PAUSE_NANOS;
+                if (remote || late || isClosed() || !isRepeatable(cause, write)) {
+                    throw failure(cause, write);
+                }
+            }
+            pause();
+            attempt = call.get();
+        }
+    }
+
+    private static boolean isRepeatable(Throwable cause, boolean write) {
+        if (!(cause instanceof EtcdException failure) || failure.is(EtcdError.STOPPED)) {
+            return false;
+        }
+        boolean passing = failure.code() == StatusCode.UNAVAILABLE || failure.is(EtcdError.PROPOSAL_DROPPED);
+        return passing && !(write && failure.isOutcomeUnknown());
+    }
+
+    private void pause() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        var unused = scheduler().schedule(() -> over.complete(true), PAUSE_NANOS);
+        try {
+            await(over);
+        } catch (InterruptedException e) {
+            throw interrupted(e, false);
+        }
+    }
+
+    /** Returns the exception of a method that does not declare the interrupt, and sets the flag again. */
+    static QuorateException interrupted(InterruptedException interrupt, boolean write) {
+        Thread.currentThread().interrupt();
+        return failure(interrupt, write);
+    }
+
+    private static Throwable causeOf(Exception wrapper) {
+        Throwable cause = wrapper instanceof ExecutionException ? wrapper.getCause() : null;
+        return cause == null || cause instanceof CancellationException ? EtcdError.CONTEXT_CANCELED.exception() : cause;
+    }
+
+    /** Returns the exception that the user gets for the failure of a future, with the current stack trace. */
+    static QuorateException failure(Throwable failure, boolean write) {
+        Throwable cause = EtcdException.causeOf(failure);
+        String text = cause instanceof InterruptedException ? "the thread was interrupted" : FailureText.of(cause);
+        if (cause instanceof EtcdException known && known.is(EtcdError.COMPACTED)) {
+            return new CompactedException(text);
+        } else if (write && !(cause instanceof EtcdException known && !known.isOutcomeUnknown())) {
+            return new UnknownOutcomeException("the write may have taken effect: " + text, cause);
+        }
+        return new QuorateException(text, cause);
+    }
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.namespace.Namespace;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The API on top of {@link Services}, the same for each kind of store. */
+final class DefaultQuorate implements Quorate {
+    private final Context context;
+    private final Kv kv;
+
+    DefaultQuorate(Context context) {
+        this.context = context;
+        kv = context.services().kv();
+    }
+
+    @Override
+    public Optional<Entry> get(Bytes key) {
+        RangeRequest request = Txn.get(key);
+        context.requireOpen();
+        return Entry.first(context.read(() -> kv.range(request)).kvs());
+    }
+
+    @Override
+    public Stream<Entry> list(Bytes prefix) {
+        context.requireOpen();
+        return StreamSupport.stream(new Pages(context, Txn.list(prefix).range()), false);
+    }
+
+    @Override
+    public long put(Bytes key, Bytes value) {
+        PutRequest request = Txn.put(key, value);
+        context.requireOpen();
+        return context.write(() -> kv.put(request)).header().revision();
+    }
+
+    @Override
+    public boolean delete(Bytes key) {
+        return delete(Txn.delete(key)) > 0;
+    }
+
+    @Override
+    public long deletePrefix(Bytes prefix) {
+        return delete(Txn.deletePrefix(prefix));
+    }
+
+    private long delete(DeleteRangeRequest request) {
+        context.requireOpen();
+        return context.write(() -> kv.deleteRange(request)).deleted();
+    }
+
+    @Override
+    public boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next) {
+        return txn().when(expected == null ? Txn.absent(key) : Txn.valueIs(key, expected))
+                .then(Txn.put(key, next))
+                .commit()
+                .succeeded();
+    }
+
+    @Override
+    public Entry update(Bytes key, Function<Optional<Entry>, Bytes> change) {
+        Arguments.present(change, "function");
+        Optional<Entry> current = get(key);
+        while (true) {
+            Bytes next = Arguments.present(change.apply(current), "result of the function");
+            Txn.Result result = txn().when(
+                            Txn.revisionIs(key, current.map(Entry::revision).orElse(0L)))
+                    .then(Txn.put(key, next))
+                    .otherwise(Txn.get(key))
+                    .commit();
+            if (result.succeeded()) {
+                return new Entry(key, next, result.revision());
+            }
+            current = result.get(0);
+        }
+    }
+
+    @Override
+    public Txn txn() {
+        return new Txn(context);
+    }
+
+    @Override
+    public Quorate namespace(Bytes prefix) {
+        context.requireOpen();
+        return new DefaultQuorate(
+                context.child(new Namespace(Arguments.present(prefix, "prefix")).of(context.services())));
+    }
+
+    @Override
+    public Services services() {
+        context.requireOpen();
+        return context.services();
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.inbound.Services;
+import dev.quorate.spi.Store;
+import dev.quorate.spi.StoreOptions;
+import dev.quorate.spi.StoreProvider;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what opens a URL. A URL may hold secrets, so no message repeats any part of it. */
+final class Providers {
+    private static final Map<String, String> ARTIFACTS = Map.of(
+            "mem", "quorate-server", "file", "quorate-server", "http", "quorate-client", "https", "quorate-client");
+
+    private Providers() {}
+
+    static Function<StoreOptions, Store> opener(Services services) {
+        return options -> {
+            options.requireEmbedded();
+            return new Store(services, false, () -> {});
+        };
+    }
+
+    static Function<StoreOptions, Store> opener(String url) {
+        int colon = Math.max(0, url.indexOf(':'));
+        String scheme = url.substring(0, colon).toLowerCase(Locale.ROOT);
+        String artifact = ARTIFACTS.get(scheme);
+        if (artifact == null) {
+            throw new IllegalArgumentException("the URL must start with mem:, file:, http:// or https://");
+        }
+        StoreProvider provider = find(scheme, Thread.currentThread().getContextClassLoader())
+                .or(() -> find(scheme, Providers.class.getClassLoader()))
+                .orElseThrow(() -> new IllegalStateException("a URL with " + scheme
+                        + ": needs the artifact dev.quorate:" + artifact + "; add it to the dependencies"));
+        return options -> provider.open(scheme + url.substring(colon), options);
+    }
+
+    private static Optional<StoreProvider> find(String scheme, @Nullable ClassLoader loader) {
+        return ServiceLoader.load(StoreProvider.class, loader).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(each -> each.schemes().contains(scheme))
+                .findFirst();
+    }
+}

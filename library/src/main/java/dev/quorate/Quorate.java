@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Services;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consistent key-value store: inside this program, or a cluster of Quorate or etcd.
+ *
+ * <pre>{@code
+ * try (Quorate store = Quorate.open("mem:")) {
+ *     store.put("greeting", "hello");
+ *     String text = store.get("greeting").orElseThrow().text();
+ * }
+ * }</pre>
+ *
+ * <p>Calls block and are linearizable. Text is stored as UTF-8, and keys are ordered by their bytes. An empty key or a
+ * text with an unpaired surrogate is an {@link IllegalArgumentException}.
+ *
+ * <p>While the store has no leader or cannot be reached, a read is repeated until the
+ * {@linkplain QuorateBuilder#timeLimit time limit}. A write is repeated only if it was certainly not accepted. If a
+ * write fails and may still take effect, it throws {@link UnknownOutcomeException}; after any other
+ * {@link QuorateException} nothing has changed. An interrupt ends a call with one of these two and leaves the flag of
+ * the thread set, unless the method declares {@link InterruptedException}.
+ *
+ * <p>Thread-safe. A program needs one instance for each store.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public interface Quorate extends AutoCloseable {
+    /**
+     * Opens a store with the default options.
+     *
+     * @param url one of the forms of {@link #builder(String)}
+     */
+    static Quorate open(String url) {
+        return builder(url).open();
+    }
+
+    /**
+     * Configures a store. The URL has one of these forms:
+     *
+     * <ul>
+     *   <li>{@code mem:} starts a new, empty member in memory. It needs the artifact {@code quorate-server}.
+     *   <li>{@code file:data?storage=rocksdb} starts a member with a data directory, and needs that artifact too.
+     *   <li>{@code https://a:2379,https://b:2379}, or {@code http}, is a cluster of Quorate or of etcd 3.5 and later.
+     *       It needs {@code quorate-client}, and connects with the first call.
+     * </ul>
+     *
+     * <p>The parameters of {@code mem:} and {@code file:} are the flags of the server without their dashes, and
+     * {@code config-file}. In the path and the parameters, {@code %} starts an escape such as {@code %3F}; every other
+     * character stands for itself, also a space and {@code +}. Unless the parameters configure auto-compaction, these
+     * stores compact their history by themselves.
+     */
+    static QuorateBuilder builder(String url) {
+        return new QuorateBuilder(Providers.opener(Arguments.present(url, "URL")));
+    }
+
+    /** Configures a client of the services of an embedded member. Closing the client does not stop the member. */
+    static QuorateBuilder builder(Services services) {
+        return new QuorateBuilder(Providers.opener(Arguments.present(services, "services")));
+    }
+
+    /** Returns the entry of a key, if it exists. */
+    default Optional<Entry> get(String key) {
+        return get(Arguments.key(key));
+    }
+
+    /** Like {@link #get(String)}, for bytes. */
+    Optional<Entry> get(Bytes key);
+
+    /**
+     * Returns the entries whose keys start with a prefix, in the order of the keys, as they were during this call. The
+     * stream reads them in pages while it is consumed, and need not be closed. If the store compacts that revision
+     * before the last page is read, the stream throws {@link CompactedException}; it never mixes revisions.
+     *
+     * @param prefix empty for all keys
+     */
+    default Stream<Entry> list(String prefix) {
+        return list(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Like {@link #list(String)}, for bytes. */
+    Stream<Entry> list(Bytes prefix);
+
+    /** Stores a value, and returns the revision of the change. */
+    default long put(String key, String value) {
+        return put(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Like {@link #put(String, String)}, for bytes. */
+    long put(Bytes key, Bytes value);
+
+    /** Deletes a key, and returns whether it existed. */
+    default boolean delete(String key) {
+        return delete(Arguments.key(key));
+    }
+
+    /** Like {@link #delete(String)}, for bytes. */
+    boolean delete(Bytes key);
+
+    /**
+     * Deletes all keys that start with a prefix, atomically, and returns their number.
+     *
+     * @param prefix empty for all keys
+     */
+    default long deletePrefix(String prefix) {
+        return deletePrefix(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Like {@link #deletePrefix(String)}, for bytes. */
+    long deletePrefix(Bytes prefix);
+
+    /**
+     * Stores a value if the key has an expected one, and returns whether it had.
+     *
+     * @param expected null if the key must not exist
+     */
+    default boolean compareAndSet(String key, @Nullable String expected, String next) {
+        return compareAndSet(
+                Arguments.key(key),
+                expected == null ? null : Arguments.utf8(expected, "expected value"),
+                Arguments.utf8(next, "value"));
+    }
+
+    /** Like {@link #compareAndSet(String, String, String)}, for bytes. */
+    boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next);
+
+    /**
+     * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
+     * called again with the new entry, as often as it takes. The change is never applied twice: after an
+     * {@link UnknownOutcomeException} it was applied once or not at all.
+     *
+     * @param change gets the current entry, if any; runs on this thread, and may throw to leave the key as it is
+     * @return the entry that was stored
+     */
+    default Entry update(String key, Function<Optional<Entry>, String> change) {
+        Arguments.present(change, "function");
+        return update(Arguments.key(key), now -> Arguments.utf8(change.apply(now), "result of the function"));
+    }
+
+    /** Like {@link #update(String, Function)}, for bytes. */
+    Entry update(Bytes key, Function<Optional<Entry>, Bytes> change);
+
+    /** Returns an empty transaction. */
+    Txn txn();
+
+    /**
+     * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
+     * removed from all results. A namespace is cheap and need not be closed. Closing it ends only what was started
+     * through it.
+     */
+    default Quorate namespace(String prefix) {
+        return namespace(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Like {@link #namespace(String)}, for bytes. */
+    Quorate namespace(Bytes prefix);
+
+    /**
+     * Returns all of etcd's API, asynchronous and in this namespace. Futures complete on the
+     * {@linkplain QuorateBuilder#executor executor}, so their callbacks may block.
+     */
+    Services services();
+
+    /**
+     * Ends all subscriptions and waiters, gives up all holds and registrations, and then closes the connections, or
+     * stops the member if the URL has started it. Later calls throw {@link IllegalStateException}.
+     */
+    @Override
+    void close();
+}

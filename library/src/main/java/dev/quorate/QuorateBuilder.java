@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.recipe.Scheduler;
+import dev.quorate.spi.Store;
+import dev.quorate.spi.StoreOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Options of a {@link Quorate}. {@link #open} refuses an option that has no effect for the URL, such as a user for
+ * {@code mem:} or a certificate for {@code http}. Not thread-safe.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public final class QuorateBuilder {
+    /** Sums with the time cannot overflow. */
+    private static final long NANOS_MAX = Long.MAX_VALUE / 4;
+
+    private final Function<StoreOptions, Store> opener;
+    private String user = "";
+    private String password = "";
+    private List<KeyManager> keys = List.of();
+    private List<TrustManager> trust = List.of();
+    private @Nullable Path certificateFile;
+    private @Nullable Path keyFile;
+    private @Nullable Path authoritiesFile;
+    private @Nullable SSLContext context;
+    private long limitNanos = TimeUnit.SECONDS.toNanos(10);
+    private Duration ttl = Duration.ofSeconds(10);
+    private @Nullable Executor executor;
+
+    QuorateBuilder(Function<StoreOptions, Store> opener) {
+        this.opener = opener;
+    }
+
+    /** Logs in to a remote cluster as a user, and again whenever the token has expired. */
+    public QuorateBuilder user(String name, String password) {
+        Arguments.notEmpty(Arguments.utf8(name, "user name"), "user name");
+        Arguments.notEmpty(Arguments.utf8(password, "password"), "password");
+        user = name;
+        this.password = password;
+        return this;
+    }
+
+    /** Trusts the authorities in a PEM file, in place of those of the platform. */
+    public QuorateBuilder trust(Path authorities) {
+        authoritiesFile = Arguments.present(authorities, "file");
+        trust = List.of();
+        return this;
+    }
+
+    /** Checks the certificates of servers with a trust manager, in place of that of the platform. */
+    public QuorateBuilder trust(TrustManager manager) {
+        trust = List.of(Arguments.present(manager, "trust manager"));
+        authoritiesFile = null;
+        return this;
+    }
+
+    /** Presents the certificate of a PEM file, with the unencrypted key of another. */
+    public QuorateBuilder identity(Path certificate, Path key) {
+        certificateFile = Arguments.present(certificate, "certificate file");
+        keyFile = Arguments.present(key, "key file");
+        keys = List.of();
+        return this;
+    }
+
+    /** Presents the certificates of a key manager. */
+    public QuorateBuilder identity(KeyManager manager) {
+        keys = List.of(Arguments.present(manager, "key manager"));
+        certificateFile = null;
+        keyFile = null;
+        return this;
+    }
+
+    /** Sets the limit of a call with all its attempts, 10 seconds by default. Waiting for a lock has none. */
+    public QuorateBuilder timeLimit(Duration limit) {
+        limitNanos = Math.min(TimeUnit.NANOSECONDS.convert(Arguments.positive(limit, "time limit")), NANOS_MAX);
+        return this;
+    }
+
+    /**
+     * Sets how long holds and registrations outlive a client that has died, 10 seconds by default.
+     *
+     * @param ttl whole seconds; the store may raise a short one to its minimum
+     */
+    public QuorateBuilder ttl(Duration ttl) {
+        if (Arguments.positive(ttl, "TTL").toNanosPart() != 0 || ttl.compareTo(Duration.ofNanos(NANOS_MAX)) > 0) {
+            throw new IllegalArgumentException("the TTL must be whole seconds, and at most 73 years: " + ttl);
+        }
+        this.ttl = ttl;
+        return this;
+    }
+
+    /**
+     * Sets what runs listeners and completes futures; by default daemon threads, as many as are needed. It must not
+     * block or run a task on the calling thread. Closing the store does not shut it down.
+     */
+    public QuorateBuilder executor(Executor executor) {
+        this.executor = Arguments.present(executor, "executor");
+        return this;
+    }
+
+    /**
+     * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
+     *
+     * @return the store; the caller closes it
+     * @throws IllegalArgumentException if the URL is malformed, or an option does not suit it
+     */
+    public Quorate open() {
+        Scheduler scheduler = Scheduler.create();
+        StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile, context);
+        Store store = opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler));
+        Executor callbacks = executor == null ? daemons() : executor;
+        return new DefaultQuorate(new Context(new Client(store, callbacks, scheduler, limitNanos, ttl)));
+    }
+
+    /** Idle threads end by themselves, so the pool needs no shutdown and can deliver the ends that closing causes. */
+    private static Executor daemons() {
+        return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
+            Thread thread = new Thread(work, "quorate-callback");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+}

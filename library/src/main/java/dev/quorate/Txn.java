@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareResult;
+import dev.quorate.api.model.CompareTarget;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseOp;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apiguardian.api.API;
+
+/**
+ * A transaction: if all conditions hold, one list of operations is executed, and otherwise another, atomically and at
+ * one revision.
+ *
+ * <pre>{@code
+ * Txn.Result result = store.txn()
+ *         .when(absent("owner"))
+ *         .then(put("owner", "ada"), delete("vacancy"))
+ *         .otherwise(get("owner"))
+ *         .commit();
+ * String owner = result.succeeded() ? "ada" : result.get(0).orElseThrow().text();
+ * }</pre>
+ *
+ * <p>The static methods create the usual conditions and operations; any other {@link Compare} or {@link RequestOp}
+ * works too. One list must not write a key twice. Immutable: each method returns a new transaction.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public final class Txn {
+    private final Context context;
+    private final TxnRequest request;
+
+    Txn(Context context) {
+        this(context, new TxnRequest(List.of(), List.of(), List.of()));
+    }
+
+    private Txn(Context context, TxnRequest request) {
+        this.context = context;
+        this.request = request;
+    }
+
+    /** Adds conditions, all of which must hold. */
+    public Txn when(Compare... conditions) {
+        List<Compare> all = joined(request.compares(), conditions, "condition");
+        return new Txn(context, new TxnRequest(all, request.success(), request.failure()));
+    }
+
+    /** Adds operations for the case that all conditions hold. */
+    public Txn then(RequestOp... operations) {
+        List<RequestOp> all = joined(request.success(), operations, "operation");
+        return new Txn(context, new TxnRequest(request.compares(), all, request.failure()));
+    }
+
+    /** Adds operations for the case that a condition does not hold. */
+    public Txn otherwise(RequestOp... operations) {
+        List<RequestOp> all = joined(request.failure(), operations, "operation");
+        return new Txn(context, new TxnRequest(request.compares(), request.success(), all));
+    }
+
+    private static <T> List<T> joined(List<T> earlier, T[] added, String name) {
+        List<T> all = new ArrayList<>(earlier);
+        for (T each : Arguments.present(added, name)) {
+            all.add(Arguments.present(each, name));
+        }
+        return all;
+    }
+
+    /**
+     * Executes the transaction. One that contains no write is repeated after a failure, like any read.
+     *
+     * @throws UnknownOutcomeException if it has failed but may take effect
+     */
+    public Result commit() {
+        context.requireOpen();
+        return new Result(
+                onlyReads(request)
+                        ? context.read(() -> context.services().kv().txn(request))
+                        : context.write(() -> context.services().kv().txn(request)));
+    }
+
+    private static boolean onlyReads(RequestOp operation) {
+        return operation instanceof RangeRequest
+                || (operation instanceof TxnRequest nested
+                        && nested.success().stream().allMatch(Txn::onlyReads)
+                        && nested.failure().stream().allMatch(Txn::onlyReads));
+    }
+
+    /** Returns the condition that a key exists. */
+    public static Compare exists(String key) {
+        return exists(Arguments.key(key));
+    }
+
+    /** Returns the condition that a key exists. */
+    public static Compare exists(Bytes key) {
+        return Compare.number(Arguments.key(key), CompareTarget.VERSION, CompareResult.GREATER, 0);
+    }
+
+    /** Returns the condition that a key does not exist. */
+    public static Compare absent(String key) {
+        return absent(Arguments.key(key));
+    }
+
+    /** Returns the condition that a key does not exist. */
+    public static Compare absent(Bytes key) {
+        return revisionIs(key, 0);
+    }
+
+    /** Returns the condition that a key exists and has a value. */
+    public static Compare valueIs(String key, String value) {
+        return valueIs(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Returns the condition that a key exists and has a value. */
+    public static Compare valueIs(Bytes key, Bytes value) {
+        return Compare.value(Arguments.key(key), CompareResult.EQUAL, Arguments.present(value, "value"));
+    }
+
+    /** Returns the condition that a key was last written at a {@linkplain Entry#revision revision}; 0 if absent. */
+    public static Compare revisionIs(String key, long revision) {
+        return revisionIs(Arguments.key(key), revision);
+    }
+
+    /** Returns the condition that a key was last written at a {@linkplain Entry#revision revision}; 0 if absent. */
+    public static Compare revisionIs(Bytes key, long revision) {
+        return Compare.number(Arguments.key(key), CompareTarget.MOD, CompareResult.EQUAL, revision);
+    }
+
+    /** Returns the operation that reads a key, for {@link Result#get}. */
+    public static RangeRequest get(String key) {
+        return get(Arguments.key(key));
+    }
+
+    /** Returns the operation that reads a key, for {@link Result#get}. */
+    public static RangeRequest get(Bytes key) {
+        return RangeRequest.of(Arguments.key(key));
+    }
+
+    /** Returns the operation that reads all keys with a prefix in one piece, for {@link Result#list}. */
+    public static RangeRequest list(String prefix) {
+        return list(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Returns the operation that reads all keys with a prefix in one piece, for {@link Result#list}. */
+    public static RangeRequest list(Bytes prefix) {
+        return RangeRequest.of(KeyRange.prefix(Arguments.present(prefix, "prefix")));
+    }
+
+    /** Returns the operation that stores a value. */
+    public static PutRequest put(String key, String value) {
+        return put(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Returns the operation that stores a value. */
+    public static PutRequest put(Bytes key, Bytes value) {
+        return PutRequest.of(Arguments.key(key), Arguments.present(value, "value"));
+    }
+
+    /** Returns the operation that deletes a key. */
+    public static DeleteRangeRequest delete(String key) {
+        return delete(Arguments.key(key));
+    }
+
+    /** Returns the operation that deletes a key. */
+    public static DeleteRangeRequest delete(Bytes key) {
+        return DeleteRangeRequest.of(KeyRange.single(Arguments.key(key)));
+    }
+
+    /** Returns the operation that deletes all keys with a prefix. The empty prefix means all keys. */
+    public static DeleteRangeRequest deletePrefix(String prefix) {
+        return deletePrefix(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Returns the operation that deletes all keys with a prefix. The empty prefix means all keys. */
+    public static DeleteRangeRequest deletePrefix(Bytes prefix) {
+        return DeleteRangeRequest.of(KeyRange.prefix(Arguments.present(prefix, "prefix")));
+    }
+
+    /** The outcome of a transaction. An index is the position of an operation in the list that was executed. */
+    public static final class Result {
+        private final TxnResponse response;
+
+        private Result(TxnResponse response) {
+            this.response = response;
+        }
+
+        /** Returns whether all conditions held, so that the operations of {@link #then} were executed. */
+        public boolean succeeded() {
+            return response.succeeded();
+        }
+
+        /** Returns the revision of the writes; without any, the revision that was read. */
+        public long revision() {
+            return response.header().revision();
+        }
+
+        /** Returns what a {@link Txn#get} has read. */
+        public Optional<Entry> get(int index) {
+            return Entry.first(at(index, RangeResponse.class, "read").kvs());
+        }
+
+        /** Returns what a {@link Txn#list} has read, in the order of the keys. */
+        public List<Entry> list(int index) {
+            return at(index, RangeResponse.class, "read").kvs().stream()
+                    .map(Entry::of)
+                    .toList();
+        }
+
+        /** Returns how many keys a {@link Txn#delete} or {@link Txn#deletePrefix} has deleted. */
+        public long deleted(int index) {
+            return at(index, DeleteRangeResponse.class, "deletion").deleted();
+        }
+
+        /** Returns the whole response of the store. */
+        public TxnResponse response() {
+            return response;
+        }
+
+        private <T extends ResponseOp> T at(int index, Class<T> type, String kind) {
+            List<ResponseOp> all = response.responses();
+            if (index < 0 || index >= all.size() || !type.isInstance(all.get(index))) {
+                throw new IllegalArgumentException("the operations of " + (succeeded() ? "then()" : "otherwise()")
+                        + " were executed, and have no " + kind + " at index " + index);
+            }
+            return type.cast(all.get(index));
+        }
+    }
+}

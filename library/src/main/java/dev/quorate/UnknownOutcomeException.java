@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write has got no answer, because of the time limit, a change of the leader, a lost connection or an interrupt. It
+ * may have taken effect, or may still do so. It was sent once, so it takes effect at most once.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public final class UnknownOutcomeException extends QuorateException {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the exception. */
+    public UnknownOutcomeException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

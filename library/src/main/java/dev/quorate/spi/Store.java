@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spi;
+
+import dev.quorate.api.inbound.Services;
+import org.apiguardian.api.API;
+
+/**
+ * An open store.
+ *
+ * @param services its services; futures may complete on the threads of a member or of a connection
+ * @param remote whether the services repeat calls and keep the time limit themselves
+ * @param closer releases the store, and returns when that is done
+ */
+@API(status = API.Status.INTERNAL)
+public record Store(Services services, boolean remote, Runnable closer) {}

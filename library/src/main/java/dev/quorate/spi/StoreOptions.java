@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spi;
+
+import dev.quorate.recipe.Scheduler;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Options of a client that concern its store.
+ *
+ * @param user user to log in as; empty for none
+ * @param password password of the user
+ * @param tls certificates
+ * @param timeLimit limit of a call
+ * @param scheduler clock and timer of the client
+ */
+@API(status = API.Status.INTERNAL)
+public record StoreOptions(String user, String password, Tls tls, Duration timeLimit, Scheduler scheduler) {
+    /**
+     * Refuses the options that only a connection has.
+     *
+     * @throws IllegalArgumentException if one is set
+     */
+    public void requireEmbedded() {
+        if (!user.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a user has no effect on an embedded store, where the program has all permissions");
+        } else if (tls.isSet()) {
+            throw new IllegalArgumentException("TLS options have no effect on an embedded store;"
+                    + " its ports are configured by parameters such as cert-file");
+        }
+    }
+
+    /** Omits the password. */
+    @Override
+    public String toString() {
+        return "StoreOptions[user=" + user + "]";
+    }
+
+    /**
+     * Certificates of a client. Each kind has at most one source.
+     *
+     * @param keys certificates of the client
+     * @param trust checks the certificates of servers
+     * @param certificateFile PEM file with the certificate of the client
+     * @param keyFile PEM file with its key
+     * @param authoritiesFile PEM file with the trusted authorities
+     * @param context replaces all of these
+     */
+    public record Tls(
+            List<KeyManager> keys,
+            List<TrustManager> trust,
+            @Nullable Path certificateFile,
+            @Nullable Path keyFile,
+            @Nullable Path authoritiesFile,
+            @Nullable SSLContext context) {
+        /** Returns whether anything differs from the defaults of the platform. */
+        public boolean isSet() {
+            return !keys.isEmpty()
+                    || !trust.isEmpty()
+                    || certificateFile != null
+                    || authoritiesFile != null
+                    || context != null;
+        }
+    }
+}
