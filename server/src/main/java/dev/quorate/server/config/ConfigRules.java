@@ -11,8 +11,8 @@ import org.apiguardian.api.API;
 /**
  * Rules that every member checks before it starts. They refuse a configuration that cannot work or is unsafe.
  *
- * <p>The messages are those of etcd 3.7.1: {@code Validate} in {@code server/embed/config.go}. The member checks the
- * initial cluster later, and only if it has no log.
+ * <p>Where etcd 3.7.1 has the rule, the message is its own: {@code Validate} in {@code server/embed/config.go}. The
+ * member checks the initial cluster later, and only if it has no log.
  */
 @API(status = API.Status.INTERNAL)
 public final class ConfigRules {
@@ -32,6 +32,11 @@ public final class ConfigRules {
                 config.clients().advertiseUrls(),
                 "in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"");
         checkTimes(config.consensus().heartbeatMillis(), config.consensus().electionMillis());
+        checkPositive("max-request-bytes", config.service().requestBytesMax());
+        checkPositive("compaction-batch-limit", config.service().compaction().batchLimit());
+        checkInterval("corrupt-check-time", config.maintenance().corruption().interval());
+        checkInterval(
+                "compact-hash-check-time", config.maintenance().corruption().compactionInterval());
         if (config.maintenance().backup().folder().isPresent()) {
             checkBackups(config.maintenance().backup());
         }
@@ -97,9 +102,19 @@ public final class ConfigRules {
                         + heartbeat + "ms]");
     }
 
+    private static void checkPositive(String flag, long value) {
+        refuseIf(value <= 0, "--" + flag + " must be >0 (set to " + value + ")");
+    }
+
+    private static void checkInterval(String flag, Duration value) {
+        if (value.isNegative()) {
+            throw new InvalidSettingException("--" + flag + " must be >=0 (set to " + DurationText.format(value) + ")");
+        }
+    }
+
     /** Refuses a schedule that keeps no backup or leaves no time between two. */
     public static void checkBackups(BackupConfig backup) {
-        refuseIf(backup.retention() <= 0, "--backup-retention must be >0 (set to " + backup.retention() + ")");
+        checkPositive("backup-retention", backup.retention());
         if (backup.interval().compareTo(Duration.ofMillis(1)) < 0) {
             throw new InvalidSettingException(
                     "--backup-interval must be >0 (set to " + DurationText.format(backup.interval()) + ")");

@@ -138,13 +138,18 @@ public final class Proposals {
         }
         long id = ids.next();
         Bytes encoded = Commands.encode(new CommandHeader(id, caller.user(), caller.revision()), command);
-        if (encoded.length() > requestBytesMax) {
+        if (encoded.length() > requestBytesMax && !isOfTheStart(command)) {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
         }
         Proposal<R> proposal = new CommandProposal<>(id, command, clock.monotonicNanos(), response);
         pending.put(id, proposal);
         log.accept(encoded, reason -> drop(proposal, reason));
         return proposal;
+    }
+
+    /** The limit of requests is for clients. Without these commands, the member would never become ready. */
+    private static boolean isOfTheStart(Command<?> command) {
+        return command instanceof Command.ClusterMemberAttrSet || command instanceof Command.ClusterVersionSet;
     }
 
     private long applyLagMax(Command<?> command) {

@@ -48,6 +48,27 @@ class EmbeddedSettingsTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    private static EmbeddedMember.Builder with(String name, String value) {
+        return EmbeddedMember.inMemory().settings(Map.of(name, value));
+    }
+
+    @Test
+    void refusesLimitsWithWhichNothingWouldEnd() {
+        assertRefused(with("max-request-bytes", "0"), "--max-request-bytes must be >0 (set to 0)");
+        assertRefused(with("compaction-batch-limit", "-1"), "--compaction-batch-limit must be >0 (set to -1)");
+        assertRefused(with("corrupt-check-time", "-1s"), "--corrupt-check-time must be >=0 (set to -1s)");
+    }
+
+    @Test
+    void becomesReadyWithARequestLimitThatIsSmallerThanItsOwnCommands() throws Exception {
+        try (EmbeddedMember member = with("max-request-bytes", "10").launch()) {
+            member.ready().get();
+
+            assertThatThrownBy(member.kv().put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))::join)
+                    .hasMessageContaining("request is too large");
+        }
+    }
+
     @Test
     void refusesAClusterInMemory() {
         assertRefused(
