@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.api.model.RangeResponse;
@@ -17,6 +18,7 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.print.Display;
 import dev.quorate.ctl.print.KvReports;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.recipe.Recipes;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -65,7 +67,10 @@ final class ElectCommand {
     /** Prints on the thread of the command, because an observer must not block. */
     private static void listen(Client client, Bytes name, Display display, Console console) {
         BlockingQueue<Object> news = new LinkedBlockingQueue<>(); // leaders, failures and the signal
-        Elections elections = Candidacy.elections(client, news::add);
+        Services services = client.services();
+        // works on keys, as etcdctl does, so that it can move to another member
+        Elections elections = Recipes.of(services.kv(), services.watches(), services.leases(), news::add)
+                .elections();
         Elections.Observer observer = new Elections.Observer() {
             @Override
             public void onLeader(LeaderResponse leader) {
@@ -84,7 +89,8 @@ final class ElectCommand {
                 if (next instanceof LeaderResponse leader) {
                     display.show(KvReports.of(
                             new RangeResponse(leader.header(), KeyValues.of(List.of(leader.kv())), false, 0)));
-                } else if (next instanceof EtcdException failure && Candidacy.is(failure, EtcdError.COMPACTED)) {
+                } else if (next instanceof EtcdException failure
+                        && EtcdError.COMPACTED.text().equals(failure.getMessage())) { // it has lost its code
                     elections.observe(name, observer);
                 } else {
                     throw new ExitException(ExitException.FAILED, "elect: observer lost");

@@ -217,6 +217,16 @@ class CtlCommandsTest {
     }
 
     @Test
+    void givesUpALockWhoseKeyWasDeleted() {
+        try (RunningCommand holder = start("lock m --ttl 600")) {
+            String key = holder.awaitOutput("\n\n");
+            output("del m/ --prefix");
+
+            assertThat(holder.result()).isEqualTo(new Program(1, key, "Error: session expired\n"));
+        }
+    }
+
+    @Test
     void givesUpALockWhenTheClusterStaysUnreachable() {
         try (RunningCommand holder = start("lock m --ttl 4")) {
             holder.awaitOutput("\n\n");
