@@ -15,16 +15,23 @@ final class Attempts {
     private static final int MAX_DOUBLINGS = 5;
 
     private final Scheduler scheduler;
+    private final boolean embedded;
     private final List<Future<?>> pending = new ArrayList<>(); // guarded by this, like the next field
     private boolean canceled;
 
-    Attempts(Scheduler scheduler) {
+    Attempts(Scheduler scheduler, boolean embedded) {
+        this.embedded = embedded;
         this.scheduler = scheduler;
     }
 
+    /** Returns whether a failure says that the only member which can be asked has stopped. */
+    boolean isFinalStop(Throwable failure) {
+        return embedded && EtcdException.causeOf(failure) instanceof EtcdException known && known.is(EtcdError.STOPPED);
+    }
+
     /** Returns whether a call that has failed in this way may succeed later, without the help of an operator. */
-    static boolean mayPass(Throwable failure) {
-        if (!(EtcdException.causeOf(failure) instanceof EtcdException known)) {
+    private boolean mayPass(Throwable failure) {
+        if (!(EtcdException.causeOf(failure) instanceof EtcdException known) || isFinalStop(known)) {
             return false;
         }
         return switch (known.code()) {

@@ -50,12 +50,12 @@ public final class Claim {
     private boolean ended;
     private boolean wasLost;
 
-    Claim(Services services, Scheduler scheduler) {
+    Claim(Services services, Scheduler scheduler, boolean embedded) {
         this.services = services;
         this.scheduler = scheduler;
         this.queue = new KeyQueue(services.kv(), services.watches(), services.leases());
-        this.work = new Attempts(scheduler);
-        this.revocation = new Attempts(scheduler);
+        this.work = new Attempts(scheduler, embedded);
+        this.revocation = new Attempts(scheduler, embedded);
     }
 
     /** Enters a queue, and holds when it is first. */

@@ -20,12 +20,23 @@ import org.apiguardian.api.API;
 public final class Claims {
     private final Scheduler scheduler;
     private final long ttlSeconds;
+    private final boolean embedded;
     private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
     private boolean closed;
 
-    /** Creates it, with the TTL of each lease. */
+    /** Creates it for a remote cluster, with the TTL of each lease. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
+        this(scheduler, ttlSeconds, false);
+    }
+
+    /**
+     * Creates it.
+     *
+     * @param embedded whether the services are those of one member, so that its stop ends all claims
+     */
+    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded) {
+        this.embedded = embedded;
         this.scheduler = scheduler;
         this.ttlSeconds = ttlSeconds;
     }
@@ -42,7 +53,7 @@ public final class Claims {
      *     loss, the next campaign waits for that too
      */
     public StandingClaim lead(Services services, Bytes name, Bytes value, Function<Claim, CompletionStage<?>> task) {
-        return start(new StandingClaim(scheduler, first -> enqueue(services, name, value), task));
+        return start(new StandingClaim(scheduler, embedded, first -> enqueue(services, name, value), task));
     }
 
     /**
@@ -52,12 +63,13 @@ public final class Claims {
     public StandingClaim register(Services services, Bytes key, Bytes value) {
         return start(new StandingClaim(
                 scheduler,
+                embedded,
                 first -> start(services, claim -> claim.occupy(key, value, ttlSeconds, first)),
                 Claim::lost));
     }
 
     private Claim start(Services services, Consumer<Claim> begin) {
-        Claim claim = new Claim(services, scheduler);
+        Claim claim = new Claim(services, scheduler, embedded);
         if (add(unrevoked, claim, claim.revoked())) {
             begin.accept(claim);
         } else {

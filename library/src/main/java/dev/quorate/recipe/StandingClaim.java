@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Callbacks of its futures must not block.
  *
  * <p>The pause between two claims grows while they are short-lived. If the server refuses the first key, this ends.
- * Once a key has been written, no failure ends it.
+ * Once a key has been written, only the stop of an embedded member does.
  */
 @API(status = API.Status.INTERNAL)
 public final class StandingClaim {
@@ -36,11 +36,15 @@ public final class StandingClaim {
      * @param claims starts a claim; the argument is true until a key has been written
      * @param task runs while a claim holds. The claim is released when its result completes, and not replaced before
      */
-    StandingClaim(Scheduler scheduler, Function<Boolean, Claim> claims, Function<Claim, CompletionStage<?>> task) {
+    StandingClaim(
+            Scheduler scheduler,
+            boolean embedded,
+            Function<Boolean, Claim> claims,
+            Function<Claim, CompletionStage<?>> task) {
         this.scheduler = scheduler;
         this.claims = claims;
         this.task = task;
-        this.pauses = new Attempts(scheduler);
+        this.pauses = new Attempts(scheduler, embedded);
     }
 
     void claim(int failures) {
@@ -61,7 +65,8 @@ public final class StandingClaim {
                 .thenCompose(key -> task.apply(claim))
                 .whenComplete((done, failure) -> {
                     claim.release();
-                    if (failure != null && !entered.isDone() && !Claim.isExpiry(failure)) {
+                    if (failure != null
+                            && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
                         end(EtcdException.causeOf(failure));
                     } else {
                         int recent = scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0;
@@ -73,7 +78,11 @@ public final class StandingClaim {
     private void end(Throwable cause) {
         pauses.cancel();
         entered.completeExceptionally(cause);
-        ended.complete(null);
+        if (cause instanceof CancellationException) {
+            ended.complete(null);
+        } else {
+            ended.completeExceptionally(cause);
+        }
     }
 
     /** Completes when the first key is written. Fails if the server refuses it, or as canceled after {@link #close}. */
@@ -81,8 +90,8 @@ public final class StandingClaim {
         return entered.copy();
     }
 
-    /** Completes when no further claim will be made. */
-    CompletableFuture<Void> ended() {
+    /** Completes when no further claim will be made. Fails with the cause, unless that is {@link #close}. */
+    public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
