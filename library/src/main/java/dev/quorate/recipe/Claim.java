@@ -114,8 +114,9 @@ public final class Claim {
 
     /** The end of the claim does not cancel a grant in flight, so that its lease can be revoked. */
     private CompletableFuture<Long> grant(long ttlSeconds) {
-        return work.repeat(() ->
-                LeaseKeeper.grant(services.leases(), ttlSeconds, scheduler).thenCompose(this::adopt));
+        return work.repeat(() -> LeaseKeeper.grant(services.leases(), ttlSeconds, scheduler)
+                .thenCompose(this::adopt)
+                .copy()); // a canceled stage would skip the adoption, and the lease would be renewed for ever
     }
 
     private CompletableFuture<Long> adopt(LeaseKeeper keeper) {

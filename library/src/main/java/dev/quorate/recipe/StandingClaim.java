@@ -2,12 +2,13 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.error.EtcdException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces each claim that ends, until it is closed: a candidate of an election, or a registration. Thread-safe.
@@ -27,7 +28,7 @@ public final class StandingClaim {
     private final Attempts pauses;
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private @Nullable Claim current; // guarded by this, like the next field
+    private final List<Claim> unrevoked = new ArrayList<>(); // guarded by this, like the next field
     private boolean closed;
 
     /**
@@ -52,7 +53,8 @@ public final class StandingClaim {
         Claim claim = claims.apply(!entered.isDone());
         boolean late;
         synchronized (this) {
-            current = claim;
+            unrevoked.removeIf(earlier -> earlier.revoked().isDone());
+            unrevoked.add(claim);
             late = closed;
         }
         if (late) {
@@ -98,19 +100,16 @@ public final class StandingClaim {
     /**
      * Releases the current claim, and makes no further one.
      *
-     * @return as {@link Claim#revoked}
+     * @return as {@link Claim#revoked}, for all claims: the key of a lost one may still exist
      */
     public CompletableFuture<Void> close() {
-        Claim last;
+        List<Claim> all;
         synchronized (this) {
             closed = true;
-            last = current;
+            all = List.copyOf(unrevoked);
         }
         end(new CancellationException());
-        if (last == null) {
-            return CompletableFuture.completedFuture(null);
-        }
-        last.release();
-        return last.revoked();
+        all.forEach(Claim::release);
+        return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
     }
 }
