@@ -87,7 +87,7 @@ final class KvClients {
         } else if (dice < 97) {
             hash(process);
         } else {
-            compact(process);
+            compact(process, 60);
         }
     }
 
@@ -318,8 +318,9 @@ final class KvClients {
                 answer);
     }
 
-    private void compact(ServerProcess process) {
-        long revision = Math.max(1, revisions.observed() - chance.dice(60));
+    /** Compacts the history, except for less than a number of revisions. */
+    void compact(ServerProcess process, int kept) {
+        long revision = Math.max(1, revisions.observed() - chance.dice(kept));
         boolean physical = chance.dice(3) == 0;
         revisions.compacts(revision);
         client.ask(

@@ -4,7 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.platform.Clock;
 import java.util.function.LongSupplier;
 
-/** Clock of a member, with an arbitrary origin and drift. */
+/** Clock of a member or a client, with an arbitrary origin and drift. */
 final class MemberClock implements Clock {
     /** Maximum drift. */
     static final int DRIFT_PER_MILLE_MAX = 50;
@@ -27,6 +27,12 @@ final class MemberClock implements Clock {
         this.time = time;
         this.origin = origin;
         this.perMille = 1000L + drift;
+    }
+
+    /** Returns a clock with a random origin and drift. */
+    static MemberClock random(ServerWorld world) {
+        int drift = world.dice(2 * DRIFT_PER_MILLE_MAX + 1) - DRIFT_PER_MILLE_MAX;
+        return new MemberClock(world::nanos, (world.dice(2000) - 1000) * 1_000_000_000L, drift);
     }
 
     @Override

@@ -62,7 +62,7 @@ final class Revisions {
         if (row.kv().lease() != 0) {
             byLease.computeIfAbsent(row.kv().lease(), any -> new TreeSet<>()).add(key);
         }
-        if (!row.tombstone()) {
+        if (!row.tombstone() && KvClients.ALL.contains(key)) { // only these have unique values
             Bytes value = row.kv().value();
             Long before = byValue.put(value, row.main());
             rules.require(before == null || rules.isRepeated(value), "a write is applied once", member, row, before);

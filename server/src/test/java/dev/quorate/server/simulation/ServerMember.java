@@ -24,8 +24,7 @@ final class ServerMember implements SimulatedHost {
     ServerMember(long id, ServerWorld world, Path parent) {
         this.id = id;
         disk = new SimulatedDisk(id);
-        int drift = world.dice(2 * MemberClock.DRIFT_PER_MILLE_MAX + 1) - MemberClock.DRIFT_PER_MILLE_MAX;
-        clock = new MemberClock(world::nanos, (world.dice(2000) - 1000) * 1_000_000_000L, drift);
+        clock = MemberClock.random(world);
         folder = parent.resolve(Long.toHexString(id));
         try {
             Files.createDirectory(folder);

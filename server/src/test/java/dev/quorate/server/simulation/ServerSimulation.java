@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final Map<Long, ServerMember> members = new TreeMap<>(Long::compareUnsigned);
     private final List<ServerMember> all = new ArrayList<>();
     private final ServerRules rules = new ServerRules();
+    private final Tally tally = new Tally();
     private final Revisions revisions = new Revisions(rules);
     private final SimulatedNetwork network = new SimulatedNetwork(this, rules, members);
     private final Partitions partitions = new Partitions(this, network);
@@ -58,12 +60,14 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final HungDisks hungDisks = new HungDisks(this, this, kv, client);
     private final WatchClients watches;
     private final InstallFaults installFaults = new InstallFaults(this, all);
+    private final @Nullable Applications applications;
     private final ServerSettings settings;
     private final Path folder;
     private final boolean partitioned;
     private final boolean crashing;
     private final boolean changing;
     private final boolean hanging;
+    private final int faultsApart; // only one of so many faults and repairs happens, so that each state lasts longer
     private final int lossPercent;
     private final int repeatPercent;
     private @Nullable Hang ordered; // hang requested by a test
@@ -91,6 +95,10 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
      * Creates a cluster with this number of members and without faults; with 0, a random cluster with random faults.
      */
     ServerSimulation(long seed, int count) {
+        this(seed, count, false);
+    }
+
+    private ServerSimulation(long seed, int count, boolean recipes) {
         random = new Random(seed);
         try {
             folder = Files.createTempDirectory("quorate-simulation");
@@ -99,14 +107,21 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         }
         partitioned = count == 0 && dice(4) > 0;
         crashing = count == 0 && dice(4) > 0;
-        changing = count == 0 && dice(3) > 0;
+        changing = count == 0 && !recipes && dice(3) > 0;
         settings = new ServerSettings(20 + dice(150), dice(40), dice(3) > 0, dice(2) == 0, dice(3) == 0, 1 + dice(20));
         watches = new WatchClients(this);
-        hanging = count == 0 && !changing; // so that a majority of the members stays healthy
+        hanging = count == 0 && !recipes && !changing; // so that a majority of the members stays healthy
         lossPercent = partitioned ? dice(6) : 0;
-        repeatPercent = partitioned ? dice(6) : 0;
+        repeatPercent = partitioned && !recipes ? dice(6) : 0;
         network.faults(lossPercent, repeatPercent, partitioned);
         found(count > 0 ? count : dice(8) == 0 ? 1 : dice(4) == 0 ? 5 : 3);
+        faultsApart = recipes ? 2 + dice(8) : 1;
+        applications = recipes ? new Applications(this, all, tally) : null;
+    }
+
+    /** Creates a random cluster with random faults, and applications that use the recipes of the library. */
+    static ServerSimulation withRecipes(long seed) {
+        return new ServerSimulation(seed, 0, true);
     }
 
     private void found(int count) {
@@ -133,6 +148,10 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     long hash() {
         return hash;
+    }
+
+    Tally tally() {
+        return tally;
     }
 
     KvClients kv() {
@@ -185,6 +204,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     public void crashed(ServerProcess process) {
         note(8, process.memberId());
         process.host().crash(this);
+        tally.count(Tally.Kind.MEMBER_CRASH);
     }
 
     @Override
@@ -315,8 +335,11 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             }
         } else if (dice < 985) {
             touched = request(someMember());
-        } else {
+        } else if (faultsApart == 1 || dice(faultsApart) == 0) {
             touched = fault(dice);
+        }
+        if (applications != null) {
+            applications.step();
         }
         ServerProcess life = touched == null ? null : (ServerProcess) touched.life();
         if (touched != null && life != null && life.isUp()) {
@@ -364,7 +387,13 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             return null;
         }
         int dice = dice(100);
-        if (dice < 58) {
+        if (applications != null) {
+            if (dice < 16) {
+                kv.ask(life, 0);
+            } else if (dice < 18) {
+                kv.compact(life, 4);
+            }
+        } else if (dice < 58) {
             kv.ask(life, dice(3) == 0 ? leases.some() : 0);
         } else if (dice < 80) {
             leases.ask(life);
@@ -415,6 +444,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             case 0 -> {
                 if (partitioned) {
                     partitions.change(all);
+                    tally.count(Tally.Kind.PARTITION);
                 }
             }
             case 1, 2 -> network.heal();
@@ -460,6 +490,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         }
         if (!resumes) {
             member.paused(true);
+            tally.count(Tally.Kind.MEMBER_PAUSE);
         }
     }
 
@@ -479,6 +510,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             member.stop(this);
         } else if (dice < 14) {
             member.crash(this);
+            tally.count(Tally.Kind.MEMBER_CRASH);
         }
     }
 
@@ -497,6 +529,9 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private void finish() {
         quiet = true;
         repair();
+        if (applications != null) {
+            applications.finish(this::await);
+        }
         await("all members converge after repair", this::agrees);
         int acknowledged = kv.acknowledged();
         for (int i = 0; i < 50 && kv.acknowledged() == acknowledged; i++) {
@@ -538,19 +573,14 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         return up.get(dice(up.size()));
     }
 
-    /** Condition to wait for. */
-    private interface Condition {
-        boolean holds();
-    }
-
-    private void await(String rule, Condition condition) {
+    private void await(String rule, BooleanSupplier condition) {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             pass(10);
-            if (condition.holds()) {
+            if (condition.getAsBoolean()) {
                 return;
             }
         }
-        throw rules.violated(rule, describe());
+        throw rules.violated(rule, describe(), applications == null ? "" : applications);
     }
 
     private List<String> describe() {
@@ -589,6 +619,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             for (ServerMember member : all) {
                 busy |= member.life() != null && member.life().dispatch();
             }
+            busy |= applications != null && applications.proceed();
             if (!busy) {
                 return;
             }
@@ -622,6 +653,9 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Returns statistics of the run, which show whether it exercised all features. */
     String summary() {
+        if (applications != null) {
+            return String.format(Locale.ROOT, "hash %016x, %d revisions, %s", hash, revisions.last(), tally);
+        }
         return String.format(
                 Locale.ROOT,
                 "hash %016x, %d revisions, %d members, %d requests succeeded and %d failed, %d events received,"

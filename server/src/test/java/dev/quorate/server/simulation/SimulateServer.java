@@ -16,11 +16,12 @@ public final class SimulateServer {
      * @throws ExecutionException if a simulation fails
      */
     public static void main(String[] args) throws InterruptedException, ExecutionException {
-        Seeds.main(args, (profile, seed, events) -> run(seed, events));
+        Seeds.main(args, (profile, seed, events) -> run(profile, seed, events));
     }
 
-    private static String run(long seed, int events) {
-        try (ServerSimulation simulation = new ServerSimulation(seed)) {
+    private static String run(String profile, long seed, int events) {
+        try (ServerSimulation simulation =
+                profile.equals("recipes") ? ServerSimulation.withRecipes(seed) : new ServerSimulation(seed)) {
             simulation.run(events);
             return simulation.summary();
         }

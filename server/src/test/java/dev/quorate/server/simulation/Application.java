@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.inbound.Services;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.recipe.Claims;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A program that uses recipes, with the remote client or with the services of a member that it embeds. */
+final class Application {
+    final String name;
+    final ServerWorld world;
+    final Tally tally;
+    final ClientProcess process;
+    final Services services;
+    final Claims claims;
+    final List<SimulatedChannel> channels = new ArrayList<>();
+    final List<Use> uses = new ArrayList<>();
+
+    /** Starts a remote client of all members. */
+    Application(String name, ServerWorld world, Tally tally, List<ServerMember> members) {
+        this.name = name;
+        this.world = world;
+        this.tally = tally;
+        process = new ClientProcess(world);
+        claims = newClaims();
+        List<String> urls = members.stream()
+                .map(member -> ServerSettings.clientUrl(member.id()))
+                .toList();
+        members.forEach(member -> channels.add(new SimulatedChannel(world, process, member)));
+        services = RemoteServices.create(
+                urls,
+                url -> channels.get(urls.indexOf(url)),
+                RemoteSettings.defaults()
+                        .withScheduler(process)
+                        .withTimeLimit(Duration.ofSeconds(1L + world.dice(5)))
+                        .withRoundRobin(world.dice(4) == 0));
+    }
+
+    /** Starts a program in the process of a member. Its recipes run on the threads of that member. */
+    Application(String name, Tally tally, ServerProcess member) {
+        this.name = name;
+        this.tally = tally;
+        world = member.world();
+        process = new ClientProcess(member);
+        claims = newClaims();
+        services = member.services();
+    }
+
+    private Claims newClaims() {
+        return new Claims(process, 2L + world.dice(4));
+    }
+
+    boolean isRemote() {
+        return services instanceof RemoteServices;
+    }
+
+    /** Delivers the messages and runs the tasks that are due. Returns whether there were any. */
+    boolean proceed() {
+        boolean busy = false;
+        for (SimulatedChannel channel : channels) {
+            busy |= channel.deliver();
+        }
+        for (int i = 0; i < 10 && process.runOne(); i++) {
+            busy = true;
+        }
+        return busy;
+    }
+
+    /** Passes an outcome to a task of the process, like the executor of the library. */
+    <T> void when(CompletionStage<T> stage, BiConsumer<T, @Nullable Throwable> then) {
+        var unused = stage.whenComplete((value, failure) -> process.after(0, () -> then.accept(value, failure)));
+    }
+
+    /** Checks a rule, unless the process has ended: its member may call back while it stops. */
+    void require(boolean holds, String rule, @Nullable Object... values) {
+        if (!holds && !process.isDead()) {
+            throw world.rules().violated(rule, name, Arrays.toString(values));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name + uses;
+    }
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.recipe.Claim;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Rules between the holders of a lock or a leadership, in all applications. */
+final class Holds {
+    /** Keys of all locks, elections and registrations. */
+    static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("r"));
+
+    private static final KeyRange GUARDED = KeyRange.prefix(Bytes.utf8("guarded-"));
+
+    private record Hold(Application app, String name, Claim claim) {
+        @Override
+        public String toString() {
+            return app.name + " with token " + claim.key().createRevision();
+        }
+    }
+
+    private final ServerWorld world;
+    private final Tally tally;
+    private final List<Hold> valid = new ArrayList<>();
+    private final List<Hold> over = new ArrayList<>(); // until their keys are revoked
+    // Iteration order of the next three must not matter.
+    private final Map<String, Long> tokens = new HashMap<>(); // of the last hold of each name
+    private final Map<Bytes, Long> writers = new HashMap<>(); // token of the last write of each guarded key
+    private final Set<Bytes> evicted = new HashSet<>();
+    private long checkedRevision = 1;
+
+    Holds(ServerWorld world, Tally tally) {
+        this.world = world;
+        this.tally = tally;
+    }
+
+    /** Called at the moment at which a claim is acquired. */
+    void acquired(Application app, String name, Claim claim) {
+        KeyValue key = claim.key();
+        long revision = claim.acquired().join().header().revision();
+        List<KeyValue> queue = world.revisions().range(KeyRange.prefix(Bytes.utf8(name + "/")), revision);
+        app.require(
+                queue.contains(key) && queue.stream().allMatch(other -> other.createRevision() >= key.createRevision()),
+                "a hold begins when its key is first and still exists",
+                key,
+                queue);
+        if (!evicted.contains(key.key())) {
+            Long last = tokens.put(name, key.createRevision());
+            app.require(last == null || last < key.createRevision(), "fencing tokens only grow", key, last);
+        }
+        valid.add(new Hold(app, name, claim));
+        tally.count(app.isRemote() ? Tally.Kind.REMOTE_HOLD : Tally.Kind.EMBEDDED_HOLD);
+        if (revision > key.createRevision()) {
+            tally.count(Tally.Kind.HOLD_AFTER_WAIT);
+        }
+    }
+
+    /** Writes the token under the guard of a claim. It does not ask whether that is held: a pause may follow. */
+    void write(Application app, String name, Claim claim) {
+        Bytes token = Bytes.utf8(Long.toString(claim.key().createRevision()));
+        PutRequest put = PutRequest.of(GUARDED.key().concat(Bytes.utf8(name)), token);
+        app.when(
+                app.services.kv().txn(new TxnRequest(List.of(claim.guard()), List.of(put), List.of())),
+                (response, failure) -> {
+                    if (failure == null) {
+                        tally.count(response.succeeded() ? Tally.Kind.GUARDED_WRITE : Tally.Kind.GUARDED_WRITE_REFUSED);
+                    }
+                });
+    }
+
+    /** Deletes a key or revokes its lease, as an operator may. Its holder learns of that only later. */
+    void evict(ServerProcess member) {
+        List<KeyValue> keys = world.revisions().range(KEYS, world.revisions().last());
+        if (!keys.isEmpty()) {
+            KeyValue key = keys.get(world.dice(keys.size()));
+            evicted.add(key.key());
+            tally.count(Tally.Kind.EVICTION);
+            var unused = world.dice(2) == 0
+                    ? member.services().leases().revoke(key.lease())
+                    : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
+        }
+    }
+
+    /** Checks the rules, after each event. */
+    void check() {
+        over.removeIf(
+                hold -> hold.claim().revoked().isDone() || hold.app().process.isDead());
+        over.forEach(hold -> hold.app().require(!hold.claim().isHeld(), "a loss is final", hold));
+        valid.removeIf(hold -> hold.app().process.isDead() || (!hold.claim().isHeld() && over.add(hold)));
+        Map<String, Hold> holders = new HashMap<>();
+        for (Hold hold : valid) {
+            if (!evicted.contains(hold.claim().key().key())) {
+                Hold other = holders.put(hold.name(), hold);
+                hold.app().require(other == null, "no two holds of a name are valid at one time", hold, other);
+            }
+        }
+        while (checkedRevision < world.revisions().last()) {
+            world.revisions().at(++checkedRevision).forEach(row -> checkWrite(row.kv()));
+        }
+    }
+
+    private void checkWrite(KeyValue kv) {
+        if (GUARDED.contains(kv.key())) {
+            long token = Long.parseLong(kv.value().toUtf8());
+            Long last = writers.put(kv.key(), token);
+            world.rules()
+                    .require(
+                            last == null || last <= token,
+                            "guarded writes of different holders do not interleave",
+                            kv,
+                            String.valueOf(last));
+        }
+    }
+
+    /** Returns whether a key exists in the latest revision. */
+    boolean exists(Bytes key) {
+        Revisions.Row row = world.revisions().at(key, world.revisions().last());
+        return row != null && !row.tombstone();
+    }
+}

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.recipe.Claim;
+
+/** Waits for a lock, writes under its guard for some time, also after a loss, and releases it. */
+final class LockUse implements Use {
+    private final Application app;
+    private final Holds holds;
+    private final String name;
+    private Claim claim;
+    private boolean acquired;
+    private boolean closed;
+    private boolean ended;
+
+    LockUse(Application app, Holds holds, String name) {
+        this.app = app;
+        this.holds = holds;
+        this.name = name;
+        claim = enqueue();
+    }
+
+    /** Returns how long a holder works: mostly for a moment, sometimes for several renewals. */
+    static int workMillis(Application app) {
+        return app.world.dice(app.world.dice(4) == 0 ? 6_000 : 600);
+    }
+
+    private Claim enqueue() {
+        Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), Bytes.EMPTY);
+        var unused = next.acquired().thenRun(() -> holds.acquired(app, name, next));
+        app.when(next.acquired(), (key, failure) -> {
+            if (closed) {
+                return;
+            } else if (failure == null) {
+                acquired = true;
+                holds.write(app, name, next);
+                app.process.after(workMillis(app), this::close);
+            } else {
+                app.require(Claim.isExpiry(failure), "a waiter fails only if it has lost its key or lease", failure);
+                claim = enqueue();
+            }
+        });
+        return next;
+    }
+
+    @Override
+    public void act() {
+        if (acquired) {
+            holds.write(app, name, claim);
+        } else if (app.world.dice(30) == 0) {
+            close();
+        }
+    }
+
+    @Override
+    public boolean hasRecovered() {
+        return ended;
+    }
+
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        boolean held = claim.isHeld();
+        boolean timely = claim.release();
+        if (acquired) {
+            app.require(
+                    timely == held && claim.lost().isDone() == !held,
+                    "a holder learns of a loss, and of no other end",
+                    held,
+                    timely);
+            app.tally.count(held ? Tally.Kind.HOLD_RELEASED : Tally.Kind.HOLD_LOST);
+        } else {
+            app.tally.count(Tally.Kind.WAIT_ABANDONED);
+        }
+        app.when(claim.revoked(), (nothing, failure) -> {
+            ended = true;
+            app.require(
+                    failure == null && !(acquired && holds.exists(claim.key().key())),
+                    "a released key is gone",
+                    failure);
+        });
+    }
+
+    @Override
+    public boolean isEnded() {
+        return ended;
+    }
+
+    @Override
+    public String toString() {
+        return "lock " + name + (closed ? " closed" : acquired ? " acquired" : " waiting");
+    }
+}

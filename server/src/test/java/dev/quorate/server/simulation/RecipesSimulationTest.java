@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.raft.simulation.Violation;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Short simulations of the library's recipes. {@code dev/simulate --profile recipes} runs more seeds. */
+final class RecipesSimulationTest {
+    private static final int SEEDS = 6;
+    private static final int SEEDS_MAX = 60;
+
+    /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
+    @Test
+    void findsNoViolationWithEachFaultAndOutcome() {
+        Set<Tally.Kind> missing = EnumSet.allOf(Tally.Kind.class);
+        for (long seed = 1; seed <= SEEDS || (seed <= SEEDS_MAX && !missing.isEmpty()); seed++) {
+            try (ServerSimulation simulation = ServerSimulation.withRecipes(seed)) {
+                simulation.run(20_000);
+                missing.removeAll(simulation.tally().occurred());
+            } catch (Violation e) {
+                throw new AssertionError("dev/simulate --seed " + seed + " --profile recipes", e);
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void isDeterministic() {
+        assertThat(summary(7)).isEqualTo(summary(7)).isNotEqualTo(summary(8));
+    }
+
+    private static String summary(long seed) {
+        try (ServerSimulation simulation = ServerSimulation.withRecipes(seed)) {
+            simulation.run(8_000);
+            return simulation.summary();
+        }
+    }
+}

@@ -1,0 +1,324 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.Method;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Channel from a client to a simulated member. As with TCP, a connection keeps the order of its messages, and delays
+ * them or breaks. Requests may still arrive after the client has seen the break.
+ */
+final class SimulatedChannel implements Channel {
+    private static final long MILLI = 1_000_000;
+    private static final int LATENCY_MILLIS_MAX = 4;
+
+    private record Packet(long dueNanos, Runnable arrival) {}
+
+    private final ServerWorld world;
+    private final ClientProcess client;
+    private final ServerMember member;
+    private final List<Connection> connections = new ArrayList<>(); // also broken ones with requests in flight
+    private @Nullable Connection current;
+    private long requestsHeldUntilNanos;
+    private long responsesHeldUntilNanos;
+    private boolean closed;
+
+    SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member) {
+        this.world = world;
+        this.client = client;
+        this.member = member;
+    }
+
+    /** Holds back the messages of each direction for a time. Zero ends that. */
+    void stall(int requestsMillis, int responsesMillis) {
+        requestsHeldUntilNanos = world.nanos() + requestsMillis * MILLI;
+        responsesHeldUntilNanos = world.nanos() + responsesMillis * MILLI;
+    }
+
+    /** Breaks the connection and loses some of its last requests. Returns whether it had calls. */
+    boolean reset() {
+        Connection broken = current;
+        if (broken == null || broken.abandoned) {
+            return false;
+        }
+        for (int lost = world.dice(broken.requests.size() + 1); lost > 0; lost--) {
+            broken.requests.removeLast();
+        }
+        broken.responses.clear();
+        broken.abandon();
+        broken.toClient(() -> broken.end(new EtcdException(StatusCode.UNAVAILABLE, "connection reset")));
+        return !broken.calls.isEmpty();
+    }
+
+    /** Delivers the messages that are due. Returns whether there were any. */
+    boolean deliver() {
+        boolean busy = false;
+        for (int i = 0; i < connections.size(); i++) {
+            busy |= connections.get(i).deliver();
+        }
+        connections.removeIf(Connection::isOver);
+        return busy;
+    }
+
+    /** Returns whether neither side has a connection any more. */
+    boolean isIdle() {
+        return connections.isEmpty();
+    }
+
+    /** Returns whether the member serves a watch stream of this channel. */
+    boolean isWatching() {
+        return connections.stream().flatMap(each -> each.served.stream()).anyMatch(ServedCall::isWatch);
+    }
+
+    @Override
+    public boolean isConnected() {
+        return current != null && current.established.isDone();
+    }
+
+    @Override
+    public CompletableFuture<Void> connect() {
+        return closed
+                ? CompletableFuture.failedFuture(EtcdError.CONTEXT_CANCELED.exception())
+                : connection().established.copy();
+    }
+
+    private Connection connection() {
+        if (current == null) {
+            current = new Connection(member.life());
+            connections.add(current);
+        }
+        return current;
+    }
+
+    @Override
+    public Call start(Method<?, ?> method, CallOptions options, Bytes request, Listener listener) {
+        Connection connection = closed ? new Connection(null) : connection();
+        ClientCall call = new ClientCall(connection, method, options, listener);
+        if (closed) {
+            call.end(EtcdError.CONTEXT_CANCELED.exception(), true);
+        }
+        call.send(request);
+        return call;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        if (current != null) {
+            current.end(EtcdError.CONTEXT_CANCELED.exception());
+        }
+    }
+
+    /** Connection to one process of the member. */
+    private final class Connection {
+        final @Nullable ServerProcess server;
+        final CompletableFuture<Void> established = new CompletableFuture<>();
+        final ArrayDeque<Packet> requests = new ArrayDeque<>();
+        final Queue<Packet> responses = new ArrayDeque<>();
+        final List<ClientCall> calls = new ArrayList<>();
+        final List<ServedCall> served = new ArrayList<>();
+        boolean abandoned; // no further message is sent
+        boolean ended; // the client knows that
+
+        Connection(@Nullable ServerProcess server) {
+            this.server = server;
+            toServer(() -> toClient(() -> established.complete(null)));
+        }
+
+        /** Draws no random number, because a client that closes cancels its calls in any order. */
+        void toServer(Runnable arrival) {
+            if (!abandoned) {
+                requests.add(new Packet(world.nanos() + MILLI, arrival));
+            }
+        }
+
+        void toClient(Runnable arrival) {
+            responses.add(new Packet(world.nanos() + world.dice(LATENCY_MILLIS_MAX) * MILLI, arrival));
+        }
+
+        void abandon() {
+            toServer(() -> List.copyOf(served).forEach(ServedCall::cancel));
+            abandoned = true;
+        }
+
+        void end(EtcdException cause) {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            current = null;
+            abandon();
+            responses.clear();
+            List.copyOf(calls).forEach(call -> call.end(cause, !established.isDone()));
+            established.completeExceptionally(cause);
+        }
+
+        boolean deliver() {
+            if (server == null || server.isDead()) {
+                requests.clear();
+                served.clear();
+                if (!ended && responses.isEmpty()) {
+                    toClient(() -> end(new EtcdException(StatusCode.UNAVAILABLE, "connection refused")));
+                }
+            }
+            if (client.isDead()) {
+                abandon();
+                ended = true;
+            }
+            boolean busy = false;
+            if (server != null && server.isUp()) {
+                busy = world.nanos() >= requestsHeldUntilNanos && arrive(requests);
+                for (int i = 0; i < served.size(); i++) {
+                    busy |= served.get(i).proceed();
+                }
+                served.removeIf(ServedCall::isEnded);
+            }
+            return (!ended && client.isRunning() && world.nanos() >= responsesHeldUntilNanos && arrive(responses))
+                    || busy;
+        }
+
+        private boolean arrive(Queue<Packet> packets) {
+            boolean any = false;
+            while (!packets.isEmpty() && packets.element().dueNanos() <= world.nanos()) {
+                packets.remove().arrival().run();
+                any = true;
+            }
+            return any;
+        }
+
+        boolean isOver() {
+            return ended && requests.isEmpty() && served.isEmpty();
+        }
+    }
+
+    /** The client's side of a call. As a listener, it carries what the member sends. */
+    private final class ClientCall implements Call, Listener {
+        private final Connection connection;
+        private final Method<?, ?> method;
+        private final CallOptions options;
+        private final Listener listener;
+        private final Queue<Bytes> unsent = new ArrayDeque<>(); // while the connection is being established
+        private final Queue<Runnable> unread = new ArrayDeque<>();
+        private final @Nullable Future<?> deadline;
+        private @Nullable ServedCall served;
+        private int allowed = 1;
+        private int unreadResponses;
+        private boolean ended;
+
+        ClientCall(Connection connection, Method<?, ?> method, CallOptions options, Listener listener) {
+            this.connection = connection;
+            this.method = method;
+            this.options = options;
+            this.listener = listener;
+            connection.calls.add(this);
+            deadline = options.timeoutNanos() == 0
+                    ? null
+                    : client.schedule(
+                            () -> abort(new EtcdException(StatusCode.DEADLINE_EXCEEDED, "deadline exceeded")),
+                            options.timeoutNanos());
+        }
+
+        @Override
+        public void send(Bytes request) {
+            unsent.add(request);
+            var unused = connection.established.thenRun(this::transmit);
+        }
+
+        private void transmit() {
+            while (!ended && !unsent.isEmpty()) {
+                Bytes request = unsent.remove();
+                connection.toServer(() -> serve(request));
+            }
+        }
+
+        private void serve(Bytes request) {
+            if (served == null) {
+                boolean needsLeader = options.metadata().containsKey("hasleader");
+                served = new ServedCall(Objects.requireNonNull(connection.server), method, needsLeader, this);
+                connection.served.add(served);
+            }
+            served.receive(request);
+        }
+
+        @Override
+        public void next() {
+            allowed++;
+            if (!unread.isEmpty()) {
+                client.after(0, this::read);
+            }
+        }
+
+        @Override
+        public void cancel() {
+            abort(EtcdError.CONTEXT_CANCELED.exception());
+        }
+
+        private void abort(EtcdException cause) {
+            if (!ended) {
+                connection.toServer(() -> {
+                    if (served != null) {
+                        served.cancel();
+                    }
+                });
+                end(cause, false);
+            }
+        }
+
+        void end(@Nullable EtcdException failure, boolean unprocessed) {
+            if (!ended) {
+                ended = true;
+                connection.calls.remove(this);
+                if (deadline != null) {
+                    deadline.cancel(false);
+                }
+                listener.onEnd(failure, unprocessed);
+            }
+        }
+
+        @Override
+        public void onResponse(Bytes response) {
+            carry(() -> {
+                unreadResponses++;
+                unread.add(() -> {
+                    unreadResponses--;
+                    allowed--;
+                    listener.onResponse(response);
+                });
+            });
+        }
+
+        @Override
+        public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+            carry(() -> unread.add(() -> end(failure, unprocessed)));
+        }
+
+        private void carry(Runnable arrival) {
+            if (!connection.abandoned) {
+                connection.toClient(() -> {
+                    arrival.run();
+                    read();
+                });
+            }
+        }
+
+        /** Passes on the allowed responses, and after the last one the end. */
+        private void read() {
+            while (!ended && !unread.isEmpty() && (allowed > 0 || unreadResponses == 0)) {
+                unread.remove().run();
+            }
+        }
+    }
+}
