@@ -8,7 +8,9 @@ import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.namespace.Namespace;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -88,6 +90,16 @@ final class DefaultQuorate implements Quorate {
     @Override
     public Txn txn() {
         return new Txn(context);
+    }
+
+    @Override
+    public Subscription watch(Bytes prefix, long fromRevision, Consumer<List<Change>> listener) {
+        return Listening.watch(context, prefix, fromRevision, listener);
+    }
+
+    @Override
+    public View view(Bytes prefix, Consumer<List<Change>> listener) {
+        return DefaultView.open(context, prefix, listener);
     }
 
     @Override

@@ -6,21 +6,19 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.recipe.PageSizes;
 import java.util.List;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 
 /** The entries of a range at one revision. Reads the first page at once, and each other one when it is needed. */
 final class Pages extends Spliterators.AbstractSpliterator<Entry> {
-    private static final int FIRST_KEYS = 32;
-    private static final int KEYS_MAX = 10_000;
-    private static final long PAGE_BYTES = 2 << 20;
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final Context context;
     private final long revision;
     private KeyRange rest;
-    private long limit = FIRST_KEYS;
+    private long limit = PageSizes.FIRST_KEYS;
     private List<KeyValue> page = List.of();
     private int next;
     private boolean more;
@@ -55,11 +53,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
         more = response.more() && !page.isEmpty();
         if (more) {
             rest = new KeyRange(page.get(page.size() - 1).key().concat(ZERO), rest.end());
-            // A server counts all remaining keys for each page, so pages should be few.
-            long bytes = page.stream()
-                    .mapToLong(each -> each.key().length() + each.value().length())
-                    .sum();
-            limit = Math.max(1, Math.min(Math.min(limit * 8, KEYS_MAX), PAGE_BYTES * page.size() / bytes));
+            limit = PageSizes.after(page);
         }
         return response.header().revision();
     }

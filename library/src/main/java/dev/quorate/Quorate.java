@@ -3,7 +3,9 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Services;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -148,6 +150,64 @@ public interface Quorate extends AutoCloseable {
 
     /** Returns an empty transaction. */
     Txn txn();
+
+    /** Like {@link #watch(String, long, Consumer)}, for the changes from now on. */
+    default Subscription watch(String prefix, Consumer<List<Change>> listener) {
+        return watch(prefix, 0, listener);
+    }
+
+    /** Like {@link #watch(String, Consumer)}, for bytes. */
+    default Subscription watch(Bytes prefix, Consumer<List<Change>> listener) {
+        return watch(prefix, 0, listener);
+    }
+
+    /**
+     * Delivers each change of the keys with a prefix once and in order. It returns when the watcher exists, so every
+     * later write is seen. The watch resumes after any outage and never skips a change: if the store has compacted one
+     * that is still to be delivered, {@link Subscription#ended} fails with {@link CompactedException}.
+     *
+     * @param fromRevision first revision to deliver; 0 for the changes from now on
+     * @param listener called once for each revision with all its changes, one call at a time, on the
+     *     {@linkplain QuorateBuilder#executor executor}, and possibly before this method returns. It may block and call
+     *     the store, which delays only this watch. If it throws, the watch ends with that cause
+     */
+    default Subscription watch(String prefix, long fromRevision, Consumer<List<Change>> listener) {
+        return watch(Arguments.utf8(prefix, "prefix"), fromRevision, listener);
+    }
+
+    /** Like {@link #watch(String, long, Consumer)}, for bytes. */
+    default Subscription watch(Bytes prefix, long fromRevision, Consumer<List<Change>> listener) {
+        return builder(services()).open().watch(prefix, fromRevision, listener);
+    }
+
+    /** Like {@link #view(String, Consumer)}, without a listener. */
+    default View view(String prefix) {
+        return view(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Like {@link #view(String)}, for bytes. */
+    default View view(Bytes prefix) {
+        return view(prefix, Listening.NO_LISTENER);
+    }
+
+    /**
+     * Lists the keys with a prefix, and then keeps a local copy of them current. After a compaction the view lists
+     * again and delivers the difference, so it may omit intermediate values. The time limit applies to each page of the
+     * first list.
+     *
+     * @param listener called with the changes that have led to the present {@linkplain View#snapshot snapshot}, which
+     *     may be those of several revisions. The keys of the first list are the first call, which may begin before this
+     *     method returns. The view does not advance during a call. Otherwise the rules of a {@linkplain #watch(String,
+     *     long, Consumer) watch} apply
+     */
+    default View view(String prefix, Consumer<List<Change>> listener) {
+        return view(Arguments.utf8(prefix, "prefix"), listener);
+    }
+
+    /** Like {@link #view(String, Consumer)}, for bytes. */
+    default View view(Bytes prefix, Consumer<List<Change>> listener) {
+        return builder(services()).open().view(prefix, listener);
+    }
 
     /**
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and

@@ -65,6 +65,7 @@ public final class LocalView implements AutoCloseable {
     /**
      * Starts a view.
      *
+     * @param pageSize largest number of keys in a page
      * @param listener called after each change of the keys, with the events that lead from the former state to the
      *     present one. The first list counts as a difference to no keys. A difference is in the order of the keys, and
      *     its deletions have the revision of the list
@@ -155,7 +156,7 @@ public final class LocalView implements AutoCloseable {
         CompletableFuture<RangeResponse> call = services.kv()
                 .range(RangeRequest.builder(new KeyRange(listing.nextKey, range.end()))
                         .revision(listing.revision)
-                        .limit(pageSize)
+                        .limit(Math.min(listing.limit, pageSize))
                         .build());
         pending = call;
         var unused = call.whenComplete((page, failure) -> steps.execute(() -> {
@@ -174,6 +175,7 @@ public final class LocalView implements AutoCloseable {
                 && (known.is(EtcdError.COMPACTED) || known.is(EtcdError.FUTURE_REV))) {
             later(this::list);
         } else if (Transients.includes(failure)) {
+            listing.limit = Math.min(listing.limit, PageSizes.FIRST_KEYS); // the page may have been too large
             later(() -> read(listing));
         } else {
             end(failure);
@@ -266,6 +268,7 @@ public final class LocalView implements AutoCloseable {
         Bytes nextKey;
         long revision;
         long count;
+        int limit = PageSizes.FIRST_KEYS;
 
         Listing(KeyTree former, Bytes firstKey) {
             this.former = former;
@@ -289,6 +292,7 @@ public final class LocalView implements AutoCloseable {
             }
             count += page.kvs().size();
             if (page.more()) {
+                limit = PageSizes.after(page.kvs());
                 nextKey = page.kvs().get(page.kvs().size() - 1).key().concat(KeyRange.FROM_KEY);
             } else {
                 deleteBefore(null);

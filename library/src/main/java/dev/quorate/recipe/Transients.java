@@ -18,8 +18,7 @@ final class Transients {
                 && !known.is(EtcdError.STOPPED)
                 && (known.code() == StatusCode.UNAVAILABLE
                         || known.code() == StatusCode.DEADLINE_EXCEEDED
-                        || known.code() == StatusCode.RESOURCE_EXHAUSTED
-                        || known.is(EtcdError.REQUEST_TOO_MANY_REQUESTS)
+                        || EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(known.getMessage())
                         || known.is(EtcdError.AUTH_OLD_REVISION));
     }
 

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.api.bytes.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ChangeFeedTest {
     private final FakeHistory store = new FakeHistory();
@@ -100,7 +101,9 @@ class ChangeFeedTest {
         ChangeFeed feed = start(2);
         store.settle();
         assertThat(causeOf(feed.ended()))
-                .isInstanceOfSatisfying(HistoryCompacted.class, cause -> assertThat(cause.compactRevision()).isEqualTo(3));
+                .isInstanceOfSatisfying(
+                        HistoryCompacted.class,
+                        cause -> assertThat(cause.compactRevision()).isEqualTo(3));
         assertThat(seen).isEmpty();
         assertThat(store.isIdle()).isTrue();
     }
@@ -121,7 +124,8 @@ class ChangeFeedTest {
         store.refusals.add("rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text());
         ChangeFeed feed = start(0);
         store.settle();
-        assertThat(((EtcdException) causeOf(feed.started())).is(EtcdError.PERMISSION_DENIED)).isTrue();
+        assertThat(((EtcdException) causeOf(feed.started())).is(EtcdError.PERMISSION_DENIED))
+                .isTrue();
     }
 
     @Test

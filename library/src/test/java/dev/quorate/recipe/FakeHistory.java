@@ -1,37 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import dev.quorate.api.bytes.Bytes;
-import java.util.concurrent.CompletableFuture;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
-import java.util.concurrent.Future;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
-import dev.quorate.api.inbound.Kv;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
-import dev.quorate.api.inbound.Services;
-import java.util.TreeMap;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
-import dev.quorate.api.inbound.WatchStream;
-import dev.quorate.api.inbound.Watches;
-import java.util.function.BiFunction;
 import java.lang.reflect.Proxy;
-import java.util.PriorityQueue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A store with a history, in virtual time. The test decides when a page is answered and a watcher is served. */
 final class FakeHistory implements Scheduler, Watches {
@@ -78,7 +78,8 @@ final class FakeHistory implements Scheduler, Watches {
     List<KeyValue> content(KeyRange range, long at) {
         Map<Bytes, KeyValue> content = new TreeMap<>();
         events.stream()
-                .filter(event -> event.kv().modRevision() <= at && range.contains(event.kv().key()))
+                .filter(event -> event.kv().modRevision() <= at
+                        && range.contains(event.kv().key()))
                 .forEach(event -> apply(content, event));
         return List.copyOf(content.values());
     }
@@ -181,7 +182,8 @@ final class FakeHistory implements Scheduler, Watches {
                 long first = next;
                 next += Math.min(revisionsMax, revision - next + 1);
                 List<Event> due = events.stream()
-                        .filter(event -> event.kv().modRevision() >= first && event.kv().modRevision() < next)
+                        .filter(event ->
+                                event.kv().modRevision() >= first && event.kv().modRevision() < next)
                         .filter(event -> range.contains(event.kv().key()))
                         .toList();
                 if (!due.isEmpty()) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -8,9 +10,8 @@ import dev.quorate.api.model.KeyValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
 
 class KeyTreeTest {
     private static Event event(EventType type, int key, long revision) {
@@ -27,7 +28,8 @@ class KeyTreeTest {
             KeyTree next = tree.apply(event);
             assertThat(tree).containsExactlyElementsOf(expected.values());
             FakeHistory.apply(expected, event);
-            assertThat(next.get(event.kv().key())).isEqualTo(expected.get(event.kv().key()));
+            assertThat(next.get(event.kv().key()))
+                    .isEqualTo(expected.get(event.kv().key()));
             tree = next;
         }
     }

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.api.bytes.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
 
 class LocalViewTest {
     private static final KeyRange RANGE = KeyRange.prefix(Bytes.utf8("a"));
@@ -30,7 +31,8 @@ class LocalViewTest {
 
     private List<String> lastCall() {
         return calls.get(calls.size() - 1).stream()
-                .map(event -> (event.type() == EventType.DELETE ? "-" : "") + event.kv().key().toUtf8())
+                .map(event -> (event.type() == EventType.DELETE ? "-" : "")
+                        + event.kv().key().toUtf8())
                 .toList();
     }
 

@@ -51,6 +51,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class WatchesAndViews extends WatchCases {
+        WatchesAndViews() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Keys extends KeyCases {
         Keys() {
             super(QuorateContract.this);

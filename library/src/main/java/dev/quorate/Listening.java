@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.Event;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.recipe.ChangeFeed;
+import dev.quorate.recipe.HistoryCompacted;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The user's side of a watch or a view: calls the listener on the executor, and reports the end there. Thread-safe. */
+final class Listening implements Subscription {
+    /** Is never called, so that a view without a listener does not depend on a free thread of the executor. */
+    static final Consumer<List<Change>> NO_LISTENER = changes -> {};
+
+    private final Context context;
+    private final Consumer<List<Change>> listener;
+    private final Runnable closer = this::close;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>(); // at once, on any thread
+    private final CompletableFuture<Void> ended = new CompletableFuture<>(); // afterwards, on the executor
+    private volatile @Nullable Thread caller;
+
+    Listening(Context context, Consumer<List<Change>> listener) {
+        this.context = context;
+        this.listener = Arguments.present(listener, "listener");
+        context.track(closer);
+    }
+
+    /** Starts a watch, and returns when its watcher exists. */
+    static Subscription watch(Context context, Bytes prefix, long fromRevision, Consumer<List<Change>> listener) {
+        KeyRange range = KeyRange.prefix(Arguments.present(prefix, "prefix"));
+        if (fromRevision < 0) {
+            throw new IllegalArgumentException("the revision is negative: " + fromRevision);
+        }
+        Listening listening = new Listening(context, listener);
+        ChangeFeed feed = ChangeFeed.start(
+                context.services().watches(),
+                context.scheduler(),
+                range,
+                fromRevision,
+                (events, revision) -> listening.deliver(events, true));
+        listening.attach(feed.ended(), feed::close);
+        listening.awaitStart(feed.started(), () -> 0);
+        return listening;
+    }
+
+    /** Makes this subscription and its recipe end together. */
+    void attach(CompletionStage<Void> recipeEnded, Runnable closeRecipe) {
+        var unused = stopped.thenRun(closeRecipe);
+        var unusedToo = recipeEnded.whenComplete((closed, failure) -> {
+            Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
+            if (cause instanceof HistoryCompacted) {
+                end(new CompactedException(FailureText.of(cause)));
+            } else {
+                end(cause == null ? null : Context.failure(cause, false));
+            }
+        });
+    }
+
+    /** Waits for the start of the recipe, and closes it if that fails. The time limit applies to each advance. */
+    void awaitStart(CompletionStage<Void> started, LongSupplier advance) {
+        try {
+            long before;
+            do {
+                before = advance.getAsLong();
+                if (completesInTime(started.toCompletableFuture())) {
+                    return;
+                }
+            } while (advance.getAsLong() > before);
+            throw timeout();
+        } catch (InterruptedException e) {
+            close();
+            throw Context.interrupted(e, false);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    boolean completesInTime(CompletableFuture<Void> future) throws InterruptedException {
+        try {
+            context.await(future, context.timeLimit().toNanos());
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    static QuorateException timeout() {
+        return Context.failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), false);
+    }
+
+    /** Passes events to the listener, together or with one call for each revision. Completes when it has returned. */
+    CompletionStage<?> deliver(List<Event> events, boolean byRevision) {
+        if (events.isEmpty() || listener.equals(NO_LISTENER)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.runAsync(() -> call(events, byRevision), context.executor());
+    }
+
+    private void call(List<Event> events, boolean byRevision) {
+        caller = Thread.currentThread();
+        try {
+            List<Change> changes = events.stream().map(Change::of).toList();
+            int first = 0;
+            for (int next = 1; next <= changes.size() && !stopped.isDone(); next++) {
+                if (next == changes.size()
+                        || (byRevision
+                                && changes.get(next).revision()
+                                        != changes.get(first).revision())) {
+                    listener.accept(changes.subList(first, next));
+                    first = next;
+                }
+            }
+        } catch (Throwable e) { // also a checked exception of another JVM language
+            end(e);
+        } finally {
+            caller = null;
+        }
+    }
+
+    boolean isListenerThread() {
+        return Thread.currentThread().equals(caller);
+    }
+
+    private void end(@Nullable Throwable cause) {
+        if (stopped.complete(null)) {
+            context.untrack(closer);
+            context.executor().execute(() -> {
+                if (cause == null) {
+                    ended.complete(null);
+                } else {
+                    ended.completeExceptionally(cause);
+                }
+            });
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+        return ended.minimalCompletionStage();
+    }
+
+    @Override
+    public void close() {
+        end(null);
+    }
+}
