@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /** Starts members, and writes seeded data to them. */
 public final class Members {
@@ -33,7 +34,7 @@ public final class Members {
     }
 
     /** Starts a member. The directory of the log may be null. */
-    public static EmbeddedMember start(Path data, Path wal, String engine) {
+    public static EmbeddedMember start(Path data, @Nullable Path wal, String engine) {
         return EmbeddedMember.on(data)
                 .storage(engine)
                 .configure(config -> config.withStorage(storage -> storage.withWalDir(Optional.ofNullable(wal))))
@@ -52,7 +53,7 @@ public final class Members {
     }
 
     /** Creates a stopped member with data, and returns its {@link #content(EmbeddedMember)}. */
-    public static String create(Path data, Path wal, String engine, Random random) {
+    public static String create(Path data, @Nullable Path wal, String engine, Random random) {
         try (EmbeddedMember member =
                 start(ObservedFiles.quick(data), wal == null ? null : ObservedFiles.quick(wal), engine)) {
             fill(member, random);
@@ -70,7 +71,7 @@ public final class Members {
     }
 
     /** Starts a member as {@code quorated} does without {@code --storage}, and returns its content. */
-    public static String content(Path data, Path wal) {
+    public static String content(Path data, @Nullable Path wal) {
         try (EmbeddedMember member = start(data, wal, DataDir.storedEngine(data).orElse("h2"))) {
             return content(member);
         }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.CompactionRequest;
@@ -191,7 +193,7 @@ record EtcdFiles(List<Member> members) {
     }
 
     private String json(TreeMap<String, Node> tree, String path) {
-        Node node = tree.get(path);
+        Node node = requireNonNull(tree.get(path));
         long index = members.size() + node.index();
         String expiry = node.expiry() == 0
                 ? "0001-01-01T00:00:00Z"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.migration;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
@@ -69,7 +70,9 @@ class LiveMigrationTest {
         List<RequestOp> puts = new ArrayList<>();
         for (String key : keys) {
             puts.add(PutRequest.of(
-                    Bytes.utf8(key), Bytes.utf8(source.tree().nodes.get(key).value())));
+                    Bytes.utf8(key),
+                    Bytes.utf8(requireNonNull(
+                            requireNonNull(source.tree().nodes.get(key)).value()))));
         }
         puts.add(PutRequest.of(Bytes.utf8(POSITION), Bytes.utf8(Long.toString(source.tree().index))));
         target.member.kv().txn(new TxnRequest(List.of(), puts, List.of())).join();
@@ -211,7 +214,10 @@ class LiveMigrationTest {
                 .hasSize(250)
                 .doesNotHaveDuplicates()
                 .doesNotContain(0L);
-        target.member.leases().revoke(keys.get("/ttl/7").lease()).join();
+        target.member
+                .leases()
+                .revoke(requireNonNull(keys.get("/ttl/7")).lease())
+                .join();
         copy("--ttl=lease");
         assertEqual();
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorate.dist.migration.V2Tree.Change;
@@ -62,7 +64,7 @@ final class MockSource implements Source, AutoCloseable {
         Node now = tree.nodes.get(change.path());
         String node = now != null
                 ? fields(change.path(), now)
-                : "\"key\":" + quote(change.path()) + (old.value() == null ? ",\"dir\":true" : "")
+                : "\"key\":" + quote(change.path()) + (requireNonNull(old).value() == null ? ",\"dir\":true" : "")
                         + ",\"modifiedIndex\":" + tree.index;
         String before = old == null ? "" : ",\"prevNode\":{" + fields(change.path(), old) + "}";
         if (!change.action().equals("refresh")) {

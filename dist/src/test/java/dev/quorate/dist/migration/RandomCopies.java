@@ -242,9 +242,7 @@ final class RandomCopies {
         Conditions.await(
                 "the position " + position,
                 () -> run.hasEnded()
-                        || target.values("quorate.migrate-v2")
-                                .get("quorate.migrate-v2")
-                                .equals(position));
+                        || position.equals(target.values("quorate.migrate-v2").get("quorate.migrate-v2")));
         return !run.hasEnded();
     }
 

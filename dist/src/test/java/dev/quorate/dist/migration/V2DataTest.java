@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +47,7 @@ class V2DataTest {
                 .write(data(), 0, HISTORY, inSnapshot ? Progress.inSnapshot(HISTORY) : Progress.inLog(HISTORY));
     }
 
-    private Map<String, String> content(Path wal) {
+    private Map<String, String> content(@Nullable Path wal) {
         try (EmbeddedMember member = Members.start(data(), wal, "bbolt")) {
             return MigratedCluster.content(member);
         }

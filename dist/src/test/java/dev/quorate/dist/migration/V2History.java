@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.schema.RevisionKeys;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Writes to a cluster of etcd by both APIs, and a plain model of the two stores. Each step is one log entry. */
 record V2History(List<Step> steps) {
@@ -43,7 +46,7 @@ record V2History(List<Step> steps) {
     record Step(Kind kind, String key, String value, long number) {}
 
     /** A file of the v2 store, or a directory, whose value is null. */
-    record Node(String value, long index, long expiry) {}
+    record Node(@Nullable String value, long index, long expiry) {}
 
     /** Flags of a migration. */
     record Options(String prefix, String ttl, boolean hidden) {
@@ -166,13 +169,14 @@ record V2History(List<Step> steps) {
                 case DELETE -> delete(key);
                 case DIRECTORY_TTL -> {
                     changes++;
-                    nodes.put(key, new Node(null, nodes.get(key).index(), step.number()));
+                    nodes.put(key, new Node(null, requireNonNull(nodes.get(key)).index(), step.number()));
                 }
                 case EXPIRE ->
                     nodes.keySet().stream()
-                            .filter(path -> nodes.get(path).expiry() != 0
-                                    && nodes.get(path).expiry() <= step.number())
-                            .sorted(Comparator.comparing(path -> nodes.get(path).expiry()))
+                            .filter(path -> requireNonNull(nodes.get(path)).expiry() != 0
+                                    && requireNonNull(nodes.get(path)).expiry() <= step.number())
+                            .sorted(Comparator.comparing(
+                                    path -> requireNonNull(nodes.get(path)).expiry()))
                             .toList()
                             .forEach(this::delete);
                 case PUT -> write(List.of(key), step.value(), step.number());
@@ -182,7 +186,7 @@ record V2History(List<Step> steps) {
                 case REVOKE -> {
                     leases.remove(step.number());
                     remove(keys.keySet().stream()
-                            .filter(name -> keys.get(name).lease() == step.number())
+                            .filter(name -> requireNonNull(keys.get(name)).lease() == step.number())
                             .toList());
                 }
                 case COMPACT -> compacted = step.number();
@@ -191,7 +195,7 @@ record V2History(List<Step> steps) {
             }
         }
 
-        private void create(String path, String value, long expiry) {
+        private void create(String path, @Nullable String value, long expiry) {
             changes++;
             for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
                 nodes.putIfAbsent(path.substring(0, slash), new Node(null, changes, 0));
@@ -242,7 +246,7 @@ record V2History(List<Step> steps) {
                 }
                 boolean expires = nodes.keySet().stream()
                         .anyMatch(above -> (path + "/").startsWith(above + "/")
-                                && nodes.get(above).expiry() != 0);
+                                && requireNonNull(nodes.get(above)).expiry() != 0);
                 long lease = expires && options.ttl().equals("lease") ? ++granted : 0;
                 all.putIfAbsent(path, new KeyValue(Bytes.utf8(path), 0, 0, 0, Bytes.utf8(file.value()), lease));
                 if (!all.get(path).value().toUtf8().equals(file.value())) {

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.migration;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Model of etcd's v2 store. Time does not pass: a node expires when a test says so. Not thread-safe. */
 final class V2Tree {
@@ -11,10 +14,10 @@ final class V2Tree {
     long index;
 
     /** A file, or a directory if the value is null. A TTL of 0 is none. */
-    record Node(String value, long ttl, long modified) {}
+    record Node(@Nullable String value, long ttl, long modified) {}
 
     /** A write, named after the action of its event. The action {@code refresh} only sets a TTL, and has no event. */
-    record Change(String action, String path, String value, long ttl) {}
+    record Change(String action, String path, @Nullable String value, long ttl) {}
 
     V2Tree(long index) {
         this.index = index;
@@ -42,7 +45,7 @@ final class V2Tree {
                 }
                 nodes.put(path, new Node(change.value(), change.ttl(), index));
             }
-            case "refresh" -> nodes.put(path, new Node(old.value(), change.ttl(), index));
+            case "refresh" -> nodes.put(path, new Node(requireNonNull(old).value(), change.ttl(), index));
             default -> {
                 nodes.remove(path);
                 below(path).clear();
@@ -70,7 +73,7 @@ final class V2Tree {
         if (path.isEmpty()) {
             return 0;
         }
-        long own = nodes.get(path).ttl();
+        long own = requireNonNull(nodes.get(path)).ttl();
         long above = ttl(parent(path));
         return own == 0 || above == 0 ? own + above : Math.min(own, above);
     }

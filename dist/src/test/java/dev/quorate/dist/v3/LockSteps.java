@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.v3;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
@@ -225,7 +227,7 @@ final class LockSteps {
 
     private Step cancel(int number, RangeRequest read) {
         return changing(Step.named("waiter " + number + " is canceled", server -> {
-                    PendingCall pending = server.waiting.remove(number);
+                    PendingCall pending = requireNonNull(server.waiting.remove(number));
                     pending.call().cancel("canceled by the test", null);
                     RangeResponse found = server.read(read);
                     for (int i = 0; i < READS_MAX && found.getCount() > 0; i++) {
@@ -240,7 +242,7 @@ final class LockSteps {
         if (observers.size() >= OBSERVERS_MAX) {
             int number = dice.pick(List.copyOf(observers.keySet()));
             return List.of(Step.named("observer " + number + " is canceled", server -> {
-                        server.observers.remove(number).cancel();
+                        requireNonNull(server.observers.remove(number)).cancel();
                         return StepResult.of("");
                     })
                     .then(result -> observers.remove(number)));
@@ -270,13 +272,18 @@ final class LockSteps {
             if (queue(waiter.name, waiter.createRevision - 1).isEmpty()) {
                 steps.add(changing(Step.named(
                                 "waiter " + number + " completes",
-                                server -> server.waiting.remove(number).await()))
+                                server -> requireNonNull(server.waiting.remove(number))
+                                        .await()))
                         .then(result -> waiters.remove(number)));
             } else {
                 steps.add(Step.named(
                         "waiter " + number + " is pending",
                         server -> StepResult.of(
-                                server.waiting.get(number).result().isDone() ? "completed" : "pending")));
+                                requireNonNull(server.waiting.get(number))
+                                                .result()
+                                                .isDone()
+                                        ? "completed"
+                                        : "pending")));
             }
         });
         observers.forEach((number, observed) -> {
@@ -284,7 +291,8 @@ final class LockSteps {
             if (leader != null && leader.getModRevision() != observed.modRevision) {
                 steps.add(Step.named(
                                 "observer " + number + " receives revision " + leader.getModRevision(),
-                                server -> server.observers.get(number).awaitRevision(leader.getModRevision()))
+                                server -> requireNonNull(server.observers.get(number))
+                                        .awaitRevision(leader.getModRevision()))
                         .then(result -> observed.modRevision = leader.getModRevision()));
             }
         });
