@@ -25,6 +25,7 @@ final class Context {
     private final Services services;
     private final @Nullable Context parent;
     private volatile boolean closed;
+    private volatile long closedNanos;
 
     Context(Client client) {
         this(client, client.store.services(), null);
@@ -94,7 +95,15 @@ final class Context {
         }
     }
 
+    /** Returns what is left of the time limit since the close began. All tracked actions share it. */
+    long closingNanosLeft() {
+        return closed || parent == null
+                ? closedNanos + client.limitNanos - scheduler().nanos()
+                : parent.closingNanosLeft();
+    }
+
     void close() {
+        closedNanos = scheduler().nanos();
         closed = true;
         client.close(parent == null);
     }

@@ -8,8 +8,10 @@ import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.namespace.Namespace;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -100,6 +102,32 @@ final class DefaultQuorate implements Quorate {
     @Override
     public View view(Bytes prefix, Consumer<List<Change>> listener) {
         return DefaultView.open(context, prefix, listener);
+    }
+
+    @Override
+    public Hold lock(Bytes name) throws InterruptedException {
+        return Locking.lock(context, Arguments.notEmpty(name, "name"), Long.MAX_VALUE)
+                .orElseThrow();
+    }
+
+    @Override
+    public Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException {
+        long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Arguments.present(wait, "wait")));
+        return Locking.lock(context, Arguments.notEmpty(name, "name"), nanos);
+    }
+
+    @Override
+    public Subscription lead(Bytes name, Bytes value, LeaderTask task) {
+        return Leadership.start(
+                context,
+                Arguments.notEmpty(name, "name"),
+                Arguments.present(value, "value"),
+                Arguments.present(task, "task"));
+    }
+
+    @Override
+    public Subscription register(Bytes key, Bytes value) {
+        return Registration.start(context, Arguments.key(key), Arguments.present(value, "value"));
     }
 
     @Override

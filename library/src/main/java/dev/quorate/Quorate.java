@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Services;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -207,6 +208,84 @@ public interface Quorate extends AutoCloseable {
     /** Like {@link #view(String, Consumer)}, for bytes. */
     default View view(Bytes prefix, Consumer<List<Change>> listener) {
         return builder(services()).open().view(prefix, listener);
+    }
+
+    /**
+     * Waits for a lock, in the order of arrival and through any outage. A waiter that loses its lease or its key enters
+     * the queue again. An interrupt leaves no key behind.
+     *
+     * <p>Locks are not reentrant: two calls exclude each other, also on one thread. The keys are {@code NAME/LEASE}, so
+     * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. As there, each key under {@code NAME/}
+     * counts: the lock {@code a} also waits for the lock {@code a/b}, and for an ordinary key {@code a/c}.
+     *
+     * @throws QuorateException if the store refuses the key, as without permission or space
+     * @throws IllegalStateException if this is closed, also during the wait
+     */
+    default Hold lock(String name) throws InterruptedException {
+        return lock(Arguments.utf8(name, "name"));
+    }
+
+    /** Like {@link #lock(String)}, for bytes. */
+    default Hold lock(Bytes name) throws InterruptedException {
+        return builder(services()).open().lock(name);
+    }
+
+    /**
+     * Like {@link #lock(String)}, but gives up after some time, and then leaves no key behind. A free lock is acquired
+     * however short the wait is, so an unavailable store can delay the result for the
+     * {@linkplain QuorateBuilder#timeLimit time limit}, and for 2 s more to delete the key.
+     *
+     * @param wait zero or less not to wait for another holder
+     * @return empty if the lock was not free in time, or the store has not answered
+     */
+    default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {
+        return tryLock(Arguments.utf8(name, "name"), wait);
+    }
+
+    /** Like {@link #tryLock(String, Duration)}, for bytes. */
+    default Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException {
+        return builder(services()).open().tryLock(name, wait);
+    }
+
+    /**
+     * Campaigns in an election until the result is closed, and runs a task on a new daemon thread in each term. Returns
+     * at once. The keys are those of {@link #lock(String)} and of {@code etcdctl elect}.
+     *
+     * <p>If the leadership is lost, the thread is interrupted. A task that returns or throws gives up the leadership.
+     * The next campaign begins after the task has ended and after a short pause, so it never runs twice at a time.
+     *
+     * <p>Closing interrupts the task, and gives up the leadership when the task has ended, or after the time limit.
+     * {@link Subscription#ended} fails if the store refuses the first campaign, or if an embedded member stops.
+     *
+     * @param value shown to observers of the election, such as the address of this process
+     */
+    default Subscription lead(String name, String value, LeaderTask task) {
+        return lead(Arguments.utf8(name, "name"), Arguments.utf8(value, "value"), task);
+    }
+
+    /** Like {@link #lead(String, String, LeaderTask)}, for bytes. */
+    default Subscription lead(Bytes name, Bytes value, LeaderTask task) {
+        return builder(services()).open().lead(name, value, task);
+    }
+
+    /**
+     * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the
+     * key; if the process dies, it goes after the {@linkplain QuorateBuilder#ttl TTL}. If the key expires in an outage
+     * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end.
+     *
+     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client overwrites
+     * the key, its value stays, also when this registration is closed, and this one returns when the key is deleted. So
+     * of two registrations of one key the later one is visible, and the earlier one stands by.
+     *
+     * @throws QuorateException if the key is refused or not written within the time limit; nothing stays registered
+     */
+    default Subscription register(String key, String value) {
+        return register(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Like {@link #register(String, String)}, for bytes. */
+    default Subscription register(Bytes key, Bytes value) {
+        return builder(services()).open().register(key, value);
     }
 
     /**

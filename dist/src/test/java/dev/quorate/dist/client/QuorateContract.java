@@ -58,6 +58,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Holds extends HoldCases {
+        Holds() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Keys extends KeyCases {
         Keys() {
             super(QuorateContract.this);

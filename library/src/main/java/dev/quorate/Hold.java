@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.model.Compare;
+import java.util.concurrent.CompletionStage;
+import org.apiguardian.api.API;
+
+/**
+ * A lock or a leadership, from its acquisition until it is closed or lost. Thread-safe; any thread may close it.
+ *
+ * <pre>{@code
+ * try (Hold hold = store.lock("invoices")) {
+ *     ledger.append(invoice, hold.token());
+ *     store.txn().when(hold.guard()).then(put("invoices-last", invoice.id())).commit();
+ * }
+ * }</pre>
+ *
+ * <p>A hold has a lease of its own, which the client renews. It is lost when nine tenths of the
+ * {@linkplain QuorateBuilder#ttl TTL} have passed since the last successful renewal was sent, when its key is deleted
+ * or its lease revoked, or when its client is closed. A lost connection alone is no loss. A loss is final.
+ *
+ * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
+ * {@link #guard}, and writes to other systems with {@link #token}.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public interface Hold extends AutoCloseable {
+    /**
+     * Returns the fencing token, which is the create revision of the key. Each later holder of the name has a greater
+     * one, so a resource can refuse a token below the highest that it has seen. After a restore from a snapshot, that
+     * is true only with {@code --bump-revision}.
+     */
+    long token();
+
+    /**
+     * Returns a condition for {@link Txn#when} that is true only while no later holder can exist. Use it in the
+     * namespace of this hold; in any other it is false.
+     */
+    Compare guard();
+
+    /** Returns whether this is neither closed nor lost. It reads the clock, so it is right after a pause of the JVM. */
+    boolean isHeld();
+
+    /** Completes on the executor of the client when this hold is lost. It never completes after a timely close. */
+    CompletionStage<Void> lost();
+
+    /**
+     * Gives up the hold, and waits until its key is deleted, at most for the time limit. After that the client goes on
+     * trying in the background. Further calls do nothing.
+     *
+     * @throws HoldLostException if the hold had been lost
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import org.apiguardian.api.API;
+
+/** A {@link Hold} was lost before it was closed, so another holder may have worked at the same time. */
+@API(status = API.Status.EXPERIMENTAL)
+public final class HoldLostException extends QuorateException {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the exception. */
+    public HoldLostException(String message) {
+        super(message, null);
+    }
+}

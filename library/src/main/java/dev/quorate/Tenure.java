@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.recipe.Claims;
+import dev.quorate.recipe.StandingClaim;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The claims of one call of lock, lead or register. The close of their context ends them. Thread-safe. */
+final class Tenure {
+    final Context context;
+    final Claims claims;
+
+    private final Runnable onClose = this::closeWithContext;
+    private final Runnable beforeClose;
+
+    /**
+     * Creates it; {@link #begin} must follow.
+     *
+     * @param beforeClose runs when the context is closed, while the claims still hold; may block
+     */
+    Tenure(Context context, Runnable beforeClose) {
+        this.context = context;
+        this.beforeClose = beforeClose;
+        claims = new Claims(
+                context.scheduler(),
+                context.ttl().toSeconds(),
+                !context.client().store.remote());
+    }
+
+    void begin() {
+        context.track(onClose);
+    }
+
+    private void closeWithContext() {
+        beforeClose.run();
+        end(context.closingNanosLeft());
+        claims.abandon();
+    }
+
+    /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
+    void end(long waitNanos) {
+        CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(onClose));
+        await(revoked, waitNanos);
+    }
+
+    /** Ends the claims, and waits for the time limit at most. */
+    void end() {
+        end(context.client().limitNanos);
+    }
+
+    /**
+     * Waits for any outcome. An earlier interrupt does not end the wait, because it is often the reason to clean up.
+     */
+    static void await(CompletableFuture<?> future, long nanos) {
+        if (nanos <= 0) {
+            return;
+        }
+        boolean interrupted = Thread.interrupted();
+        try {
+            future.handle((done, failure) -> true).get(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            interrupted = true;
+        } catch (ExecutionException | TimeoutException e) {
+            // the work goes on in the background
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Ends when a standing claim does, and passes its outcome on. */
+    void endWith(StandingClaim claim, CompletableFuture<Void> outcome) {
+        var unused = claim.ended().whenComplete((done, failure) -> {
+            end(0);
+            if (failure == null) {
+                outcome.complete(null);
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** Returns a stage for the user, which follows a future of a recipe on the executor. */
+    CompletionStage<Void> forUser(CompletableFuture<Void> future) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        var unused = future.whenComplete((done, failure) -> context.executor().execute(() -> {
+            if (failure == null) {
+                result.complete(null);
+            } else {
+                result.completeExceptionally(Context.failure(failure, false));
+            }
+        }));
+        return result.minimalCompletionStage();
+    }
+}
