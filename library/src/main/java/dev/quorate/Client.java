@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.guest.GuestServices;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.spi.Store;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The store, threads and open recipes that all namespaces of one client share. Thread-safe. */
 final class Client {
     final Store store;
+    final GuestServices guest;
     final Executor executor;
     final Scheduler scheduler;
     final long limitNanos;
@@ -23,9 +25,10 @@ final class Client {
     private final Map<Runnable, Context> tracked = new LinkedHashMap<>(); // guarded by itself
     private final AtomicBoolean released = new AtomicBoolean();
 
-    Client(Store store, Executor executor, Scheduler scheduler, long limitNanos, Duration ttl) {
+    Client(Store store, @Nullable Executor chosen, Scheduler scheduler, long limitNanos, Duration ttl) {
         this.store = store;
-        this.executor = executor;
+        guest = new GuestServices(store.services(), chosen);
+        executor = guest.executor();
         this.scheduler = scheduler;
         this.limitNanos = limitNanos;
         this.ttl = ttl;
@@ -49,6 +52,7 @@ final class Client {
         List<Runnable> ends = new ArrayList<>();
         if (withStore && !released.getAndSet(true)) {
             ends.add(store.closer());
+            ends.add(guest::stop);
         }
         synchronized (tracked) {
             tracked.entrySet().removeIf(each -> each.getValue().isClosed() && ends.add(each.getKey()));

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.namespace.Namespace;
 import dev.quorate.recipe.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -22,24 +24,26 @@ final class Context {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Client client;
+    private final Namespace namespace;
     private final Services services;
     private final @Nullable Context parent;
     private volatile boolean closed;
     private volatile long closedNanos;
 
     Context(Client client) {
-        this(client, client.store.services(), null);
+        this(client, new Namespace(Bytes.EMPTY), null);
     }
 
-    private Context(Client client, Services services, @Nullable Context parent) {
+    private Context(Client client, Namespace namespace, @Nullable Context parent) {
         this.client = client;
-        this.services = services;
+        this.namespace = namespace;
+        services = namespace.of(client.store.services());
         this.parent = parent;
     }
 
-    /** Returns a context with other services, which ends with this one. */
-    Context child(Services narrowed) {
-        return new Context(client, narrowed, this);
+    /** Returns the context of a namespace, which ends with this one. */
+    Context child(Bytes prefix) {
+        return new Context(client, new Namespace(namespace.prefix().concat(prefix)), this);
     }
 
     /** Returns what all namespaces of the client share. */
@@ -53,6 +57,11 @@ final class Context {
      */
     Services services() {
         return services;
+    }
+
+    /** Returns the services in the namespace, for the code of the user. */
+    Services guestServices() {
+        return namespace.of(client.guest.services());
     }
 
     /** Returns the executor for the code of the user. */
@@ -181,7 +190,7 @@ final class Context {
                 Throwable cause = causeOf(e);
                 boolean late = deadline - scheduler().nanos() <= PAUSE_NANOS;
                 if (remote || late || isClosed() || !isRepeatable(cause, write)) {
-                    throw failure(cause, write);
+                    throw failure(cause, write, client.store.outage().get());
                 }
             }
             pause();
@@ -220,8 +229,14 @@ final class Context {
 
     /** Returns the exception that the user gets for the failure of a future, with the current stack trace. */
     static QuorateException failure(Throwable failure, boolean write) {
+        return failure(failure, write, "");
+    }
+
+    private static QuorateException failure(Throwable failure, boolean write, String outage) {
         Throwable cause = EtcdException.causeOf(failure);
-        String text = cause instanceof InterruptedException ? "the thread was interrupted" : FailureText.of(cause);
+        String text = cause instanceof InterruptedException
+                ? "the thread was interrupted"
+                : FailureText.of(cause) + (outage.isEmpty() ? "" : "; " + outage);
         if (cause instanceof EtcdException known && known.is(EtcdError.COMPACTED)) {
             return new CompactedException(text);
         } else if (write && !(cause instanceof EtcdException known && !known.isOutcomeUnknown())) {

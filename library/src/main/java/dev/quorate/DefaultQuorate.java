@@ -7,7 +7,6 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.namespace.Namespace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -133,14 +132,13 @@ final class DefaultQuorate implements Quorate {
     @Override
     public Quorate namespace(Bytes prefix) {
         context.requireOpen();
-        return new DefaultQuorate(
-                context.child(new Namespace(Arguments.present(prefix, "prefix")).of(context.services())));
+        return new DefaultQuorate(context.child(Arguments.present(prefix, "prefix")));
     }
 
     @Override
     public Services services() {
         context.requireOpen();
-        return context.services();
+        return context.guestServices();
     }
 
     @Override

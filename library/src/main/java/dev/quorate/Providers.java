@@ -22,7 +22,7 @@ final class Providers {
     static Function<StoreOptions, Store> opener(Services services) {
         return options -> {
             options.requireEmbedded();
-            return new Store(services, false, () -> {});
+            return Store.embedded(services, () -> {});
         };
     }
 

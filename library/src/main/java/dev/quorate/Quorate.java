@@ -57,7 +57,8 @@ public interface Quorate extends AutoCloseable {
      * <p>The parameters of {@code mem:} and {@code file:} are the flags of the server without their dashes, and
      * {@code config-file}. In the path and the parameters, {@code %} starts an escape such as {@code %3F}; every other
      * character stands for itself, also a space and {@code +}. Unless the parameters configure auto-compaction, these
-     * stores compact their history by themselves.
+     * stores compact their history by themselves. They retain the latest 50,000 revisions, unless these take more than
+     * 64 MiB or an eighth of the free quota.
      */
     static QuorateBuilder builder(String url) {
         return new QuorateBuilder(Providers.opener(Arguments.present(url, "URL")));
@@ -291,7 +292,7 @@ public interface Quorate extends AutoCloseable {
     /**
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
      * removed from all results. A namespace is cheap and need not be closed. Closing it ends only what was started
-     * through it.
+     * through it, except for calls of {@link #services}.
      */
     default Quorate namespace(String prefix) {
         return namespace(Arguments.utf8(prefix, "prefix"));

@@ -6,15 +6,13 @@ import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +28,11 @@ public final class QuorateBuilder {
     private final Function<StoreOptions, Store> opener;
     private String user = "";
     private String password = "";
-    private List<KeyManager> keys = List.of();
-    private List<TrustManager> trust = List.of();
+    private @Nullable X509KeyManager keys;
+    private @Nullable X509TrustManager trust;
     private @Nullable Path certificateFile;
     private @Nullable Path keyFile;
     private @Nullable Path authoritiesFile;
-    private @Nullable SSLContext context;
     private long limitNanos = TimeUnit.SECONDS.toNanos(10);
     private Duration ttl = Duration.ofSeconds(10);
     private @Nullable Executor executor;
@@ -56,13 +53,16 @@ public final class QuorateBuilder {
     /** Trusts the authorities in a PEM file, in place of those of the platform. */
     public QuorateBuilder trust(Path authorities) {
         authoritiesFile = Arguments.present(authorities, "file");
-        trust = List.of();
+        trust = null;
         return this;
     }
 
-    /** Checks the certificates of servers with a trust manager, in place of that of the platform. */
+    /**
+     * Checks the certificates of servers with a trust manager, in place of that of the platform. In any case, a
+     * certificate must have the host of the URL among its subject alternative names.
+     */
     public QuorateBuilder trust(TrustManager manager) {
-        trust = List.of(Arguments.present(manager, "trust manager"));
+        trust = x509(manager, X509TrustManager.class, "trust manager");
         authoritiesFile = null;
         return this;
     }
@@ -71,16 +71,23 @@ public final class QuorateBuilder {
     public QuorateBuilder identity(Path certificate, Path key) {
         certificateFile = Arguments.present(certificate, "certificate file");
         keyFile = Arguments.present(key, "key file");
-        keys = List.of();
+        keys = null;
         return this;
     }
 
     /** Presents the certificates of a key manager. */
     public QuorateBuilder identity(KeyManager manager) {
-        keys = List.of(Arguments.present(manager, "key manager"));
+        keys = x509(manager, X509KeyManager.class, "key manager");
         certificateFile = null;
         keyFile = null;
         return this;
+    }
+
+    private static <T> T x509(Object manager, Class<T> type, String name) {
+        if (!type.isInstance(Arguments.present(manager, name))) {
+            throw new IllegalArgumentException("the " + name + " is not an " + type.getSimpleName());
+        }
+        return type.cast(manager);
     }
 
     /** Sets the limit of a call with all its attempts, 10 seconds by default. Waiting for a lock has none. */
@@ -119,18 +126,8 @@ public final class QuorateBuilder {
      */
     public Quorate open() {
         Scheduler scheduler = Scheduler.create();
-        StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile, context);
+        StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
         Store store = opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler));
-        Executor callbacks = executor == null ? daemons() : executor;
-        return new DefaultQuorate(new Context(new Client(store, callbacks, scheduler, limitNanos, ttl)));
-    }
-
-    /** Idle threads end by themselves, so the pool needs no shutdown and can deliver the ends that closing causes. */
-    private static Executor daemons() {
-        return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
-            Thread thread = new Thread(work, "quorate-callback");
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

@@ -39,6 +39,7 @@ final class Endpoints implements Consumer<Endpoint> {
     private volatile boolean closed;
     private int current;
     private @Nullable Race race;
+    private String lastOutage = "";
     private boolean warned;
 
     Endpoints(List<String> urls, Function<String, ? extends Channel> channels, RemoteSettings settings) {
@@ -170,13 +171,21 @@ final class Endpoints implements Consumer<Endpoint> {
     void warn() {
         String text;
         synchronized (this) {
-            if (warned || closed || race == null || (race.winner.isDone() && !race.winner.isCompletedExceptionally())) {
+            if (warned || closed || race == null || race.isWon()) {
                 return;
             }
             warned = true;
             text = race.describe();
         }
         settings.warnings().accept(text);
+    }
+
+    /** Returns why there is no connection; empty if there is one. */
+    synchronized String outage() {
+        if (race == null || race.isWon()) {
+            return "";
+        }
+        return lastOutage.isEmpty() ? race.describe() : lastOutage;
     }
 
     void close() {
@@ -244,9 +253,14 @@ final class Endpoints implements Consumer<Endpoint> {
                 if (!winner.isDone() && all.contains(endpoint)) {
                     current = all.indexOf(endpoint);
                     warned = false;
+                    lastOutage = "";
                 }
             }
             winner.complete(endpoint);
+        }
+
+        boolean isWon() {
+            return winner.isDone() && !winner.isCompletedExceptionally();
         }
 
         private void failed(Endpoint endpoint, String problem) {
@@ -258,6 +272,7 @@ final class Endpoints implements Consumer<Endpoint> {
                 failedNanos = scheduler.nanos();
                 untried = steps < order.size();
                 text = problems.size() == order.size() ? describe() : null;
+                lastOutage = text == null ? lastOutage : text;
             }
             if (text != null) {
                 winner.completeExceptionally(new EtcdException(StatusCode.UNAVAILABLE, text));

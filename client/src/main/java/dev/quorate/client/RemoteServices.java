@@ -57,6 +57,11 @@ public final class RemoteServices implements Services, AutoCloseable {
         return calls.session().endpoints.urls();
     }
 
+    /** Returns why the client has no connection; empty if it has one, or has not tried. */
+    public String outage() {
+        return calls.session().endpoints.outage();
+    }
+
     /**
      * Replaces the endpoints. At a removed one, calls in flight may finish, and streams move within seconds.
      *

@@ -182,7 +182,7 @@ class ArchitectureTest {
                 line("server.boot", """
                         schema membership raft.log raft.node server.audit server.backup server.config server.corruption
                         server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
-                line("server.embed", "spi server.config.. server.boot"),
+                line("server.embed", "alarm recipe spi server.config.. server.boot", "dev.quorate"),
                 line("server.offline", """
                         schema mvcc membership raft.log
                         server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));
@@ -208,6 +208,7 @@ class ArchitectureTest {
                 new Line(List.of("dev.quorate.storage.h2"), List.of(API, FILES, "org.h2.."), 8),
                 new Line(List.of("dev.quorate.storage.rocksdb"), List.of(API, FILES, "org.rocksdb.."), 7),
                 new Line(List.of("dev.quorate.storage.bbolt"), List.of(API, FILES, "com.sun.jna.."), 30),
+                line("client.url", "client client.channel client.grpc recipe spi"),
                 new Line(List.of(CONNECT), List.of(API, "dev.quorate.security"), 4),
                 new Line(
                         List.of("dev.quorate.client"),

@@ -4,10 +4,8 @@ package dev.quorate.spi;
 import dev.quorate.recipe.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -51,22 +49,16 @@ public record StoreOptions(String user, String password, Tls tls, Duration timeL
      * @param certificateFile PEM file with the certificate of the client
      * @param keyFile PEM file with its key
      * @param authoritiesFile PEM file with the trusted authorities
-     * @param context replaces all of these
      */
     public record Tls(
-            List<KeyManager> keys,
-            List<TrustManager> trust,
+            @Nullable X509KeyManager keys,
+            @Nullable X509TrustManager trust,
             @Nullable Path certificateFile,
             @Nullable Path keyFile,
-            @Nullable Path authoritiesFile,
-            @Nullable SSLContext context) {
+            @Nullable Path authoritiesFile) {
         /** Returns whether anything differs from the defaults of the platform. */
         public boolean isSet() {
-            return !keys.isEmpty()
-                    || !trust.isEmpty()
-                    || certificateFile != null
-                    || authoritiesFile != null
-                    || context != null;
+            return keys != null || trust != null || certificateFile != null || authoritiesFile != null;
         }
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.security.CertificateHosts;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;

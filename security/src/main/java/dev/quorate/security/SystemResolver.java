@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.security.CertificateHosts;
 import dev.quorate.log.Logs;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.security.CertificateHosts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -51,6 +51,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Namespaces extends NamespaceCases {
+        Namespaces() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class WatchesAndViews extends WatchCases {
         WatchesAndViews() {
             super(QuorateContract.this);

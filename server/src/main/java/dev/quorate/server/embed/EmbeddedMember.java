@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.embed;
 
+import dev.quorate.Quorate;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
@@ -59,10 +60,12 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.EXPERIMENTAL)
 public final class EmbeddedMember implements AutoCloseable {
     private final RunningMember member;
+    private final Quorate client;
     private final CompletableFuture<Throwable> failure;
 
     private EmbeddedMember(RunningMember member) {
         this.member = member;
+        client = Quorate.builder(member.services()).open();
         failure = member.failure().thenApplyAsync(cause -> cause, EmbeddedMember::runOnNewThread);
         member.failure().thenRunAsync(member::close, EmbeddedMember::runOnNewThread);
     }
@@ -187,6 +190,22 @@ public final class EmbeddedMember implements AutoCloseable {
         return member.services();
     }
 
+    /** Returns the services without a change of threads. No code of the application may get their futures. */
+    Services directServices() {
+        return member.services();
+    }
+
+    /**
+     * Returns the {@link Quorate} API of this member, with the default options. It ends with the member; closing it
+     * earlier ends only what was started through it. Unlike a URL, it leaves the compaction of the history as it is
+     * {@linkplain Builder#autoCompaction configured}.
+     *
+     * @return a new client
+     */
+    public Quorate client() {
+        return client.namespace("");
+    }
+
     /**
      * Returns the URLs that other processes can connect to.
      *
@@ -222,6 +241,7 @@ public final class EmbeddedMember implements AutoCloseable {
     /** Stops the member and waits until it has stopped. Pending calls fail. */
     @Override
     public void close() {
+        client.close();
         member.close();
     }
 

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.embed;
 
+import dev.quorate.api.inbound.Services;
+import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
 import dev.quorate.spi.StoreProvider;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -25,14 +28,30 @@ public final class EmbeddedProvider implements StoreProvider {
     public Store open(String url, StoreOptions options) {
         options.requireEmbedded();
         EmbeddedUrl parsed = EmbeddedUrl.parse(url);
+        Map<String, String> flags = new LinkedHashMap<>(parsed.parameters());
         Path directory = parsed.directory();
         EmbeddedMember.Builder builder = directory == null ? EmbeddedMember.inMemory() : EmbeddedMember.on(directory);
-        Map<String, String> flags = new LinkedHashMap<>(parsed.parameters());
         String file = flags.remove("config-file");
+        Set<String> given = new HashSet<>(flags.keySet());
         if (file != null) {
+            given.addAll(TextSettings.read(Path.of(file)).names());
             builder.configFile(Path.of(file));
         }
+        if (directory != null) {
+            builder.configure(config -> config.withStorage(storage -> storage.withDataDir(directory)));
+        } else if (given.contains("data-dir") || given.contains("storage")) {
+            throw new IllegalArgumentException("storage and data-dir have no effect on mem:; use file:DIRECTORY");
+        }
         EmbeddedMember member = builder.settings(flags).start();
-        return new Store(member.services(), false, member::close);
+        Services direct = member.directServices();
+        if (given.contains("auto-compaction-retention")) {
+            return Store.embedded(direct, member::close);
+        }
+        HistoryLimit limit = new HistoryLimit(direct.kv(), direct.maintenance(), options.scheduler());
+        limit.start();
+        return Store.embedded(new LimitedKv(direct.kv(), limit).replaceIn(direct), () -> {
+            limit.close();
+            member.close();
+        });
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.security;
+package dev.quorate.api.security;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 
 /**
  * Hosts that a certificate is valid for: its subject alternative names. The common name is ignored.
@@ -19,12 +20,14 @@ import java.util.stream.Collectors;
  * @param names host names; the first label may be {@code *}
  * @param addresses IP addresses
  */
-record CertificateHosts(List<String> names, List<InetAddress> addresses) {
+@API(status = API.Status.INTERNAL)
+public record CertificateHosts(List<String> names, List<InetAddress> addresses) {
     private static final int DNS_NAME = 2; // types of X509Certificate.getSubjectAlternativeNames
     private static final int IP_ADDRESS = 7;
 
     /** Looks up names and addresses. May block. */
-    interface Resolver {
+    @API(status = API.Status.INTERNAL)
+    public interface Resolver {
         /** Returns the names of an address, without a trailing dot; empty if there are none. */
         List<String> namesOf(InetAddress address);
 
@@ -32,7 +35,8 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
         List<InetAddress> addressesOf(String name);
     }
 
-    static CertificateHosts of(X509Certificate certificate) throws CertificateException {
+    /** Returns the hosts of a certificate. */
+    public static CertificateHosts of(X509Certificate certificate) throws CertificateException {
         List<String> names = new ArrayList<>();
         List<InetAddress> addresses = new ArrayList<>();
         var alternatives = certificate.getSubjectAlternativeNames();
@@ -46,7 +50,8 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
         return new CertificateHosts(names, addresses);
     }
 
-    static boolean isAddress(String host) {
+    /** Returns whether a host is written as an IP address. */
+    public static boolean isAddress(String host) {
         return host.contains(":") || host.matches("[0-9.]+");
     }
 
@@ -68,7 +73,7 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
      * @param host the host that the client connected to
      * @throws CertificateException if the certificate is valid only for other hosts
      */
-    void checkServer(String host) throws CertificateException {
+    public void checkServer(String host) throws CertificateException {
         if (isAddress(host)) {
             if (!addresses.contains(literal(host))) {
                 throw new CertificateException("x509: certificate is valid for " + addressList() + ", not " + host);
@@ -82,7 +87,7 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
     }
 
     /** Returns whether the certificate is valid for a host name or IP address. */
-    boolean includes(String host) {
+    public boolean includes(String host) {
         try {
             checkServer(host);
             return true;
@@ -110,7 +115,7 @@ record CertificateHosts(List<String> names, List<InetAddress> addresses) {
      * @param resolver looks up names
      * @throws CertificateException if the certificate is valid only for other hosts
      */
-    void checkClient(String host, Resolver resolver) throws CertificateException {
+    public void checkClient(String host, Resolver resolver) throws CertificateException {
         InetAddress address = literal(host);
         if ((names.isEmpty() && addresses.isEmpty()) || addresses.contains(address)) {
             return;

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.url;
+
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings;
+import dev.quorate.client.grpc.GrpcChannel;
+import dev.quorate.client.grpc.GrpcSettings;
+import dev.quorate.spi.Store;
+import dev.quorate.spi.StoreOptions;
+import dev.quorate.spi.StoreProvider;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.apiguardian.api.API;
+
+/** Creates the client of a list of endpoints. */
+@API(status = API.Status.INTERNAL)
+public final class RemoteProvider implements StoreProvider {
+    /** Creates the provider. */
+    public RemoteProvider() {}
+
+    @Override
+    public Set<String> schemes() {
+        return Set.of("http", "https");
+    }
+
+    @Override
+    public Store open(String url, StoreOptions options) {
+        List<String> endpoints = endpoints(url);
+        boolean tls = endpoints.get(0).startsWith("https:");
+        if (!tls && options.tls().isSet()) {
+            throw new IllegalArgumentException("TLS options have no effect on http://; use https://");
+        }
+        GrpcSettings usual = GrpcSettings.DEFAULTS;
+        GrpcSettings grpc = new GrpcSettings(
+                ClientKeys.of(options.tls()),
+                tls ? List.of(ServerTrust.of(options.tls())) : List.of(),
+                usual.connectTimeout(),
+                usual.pings(),
+                Integer.MAX_VALUE, // the server decides, as an embedded one does
+                usual.receiveBytesMax());
+        System.Logger log = System.getLogger(RemoteServices.class.getName());
+        RemoteSettings settings = RemoteSettings.defaults()
+                .withTimeLimit(options.timeLimit())
+                .withUser(options.user(), options.password())
+                .withWarnings(warning -> log.log(System.Logger.Level.WARNING, warning))
+                .withScheduler(options.scheduler());
+        RemoteServices services = RemoteServices.create(endpoints, each -> new GrpcChannel(each, grpc), settings);
+        return new Store(services, true, services::close, services::outage);
+    }
+
+    private static List<String> endpoints(String url) {
+        if (url.contains("@")) {
+            throw new IllegalArgumentException("the URL must not contain a user; pass it to the builder");
+        }
+        List<String> endpoints = new ArrayList<>();
+        for (String written : url.split(",", -1)) {
+            String endpoint = written.strip().toLowerCase(Locale.ROOT).replaceFirst("/$", "");
+            if (!endpoint.matches("https?://(\\[[\\w:.%]+]|[\\w.-]+):[0-9]{1,5}")) {
+                throw new IllegalArgumentException("endpoint " + (endpoints.size() + 1)
+                        + " of the URL is not of the form http[s]://host:port, without a path or parameters");
+            } else if (endpoint.startsWith("https:") != url.startsWith("https:")) {
+                throw new IllegalArgumentException("the URL mixes http:// and https://");
+            }
+            endpoints.add(endpoint);
+        }
+        return endpoints;
+    }
+}

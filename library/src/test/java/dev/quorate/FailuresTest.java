@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.TxnResponse;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Failures of an embedded member, which is replaced with a list of answers. */
+@Timeout(60)
+class FailuresTest {
+    private static final ResponseHeader HEADER = ResponseHeader.ofRevision(7);
+    private static final RangeResponse NOTHING = new RangeResponse(HEADER, KeyValues.of(List.of()), false, 0);
+
+    private final Queue<CompletableFuture<?>> answers = new ArrayDeque<>();
+    private Runnable onCall = () -> {};
+
+    private static <T> T fake(Class<T> port, InvocationHandler calls) {
+        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, calls));
+    }
+
+    private Quorate open(Duration limit, Object... script) {
+        for (Object each : script) {
+            answers.add(
+                    each instanceof EtcdError error
+                            ? CompletableFuture.failedFuture(error.exception())
+                            : each instanceof CompletableFuture<?> future
+                                    ? future
+                                    : CompletableFuture.completedFuture(each));
+        }
+        Kv kv = fake(Kv.class, (proxy, method, arguments) -> {
+            onCall.run();
+            return answers.remove();
+        });
+        Services services = fake(
+                Services.class, (proxy, method, arguments) -> method.getName().equals("kv") ? kv : null);
+        return Quorate.builder(services).timeLimit(limit).open();
+    }
+
+    private Quorate patient(Object... script) {
+        return open(Duration.ofDays(1), script);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER_CHANGED", "NO_LEADER", "TIMEOUT", "TIMEOUT_DUE_TO_LEADER_FAIL"})
+    void repeatsReadsButNoWrites(EtcdError error) {
+        assertThat(patient(error, error, NOTHING).get("key")).isEmpty();
+        assertThat(patient(error, new TxnResponse(HEADER, true, List.of()))
+                        .txn()
+                        .then(Txn.get("key"))
+                        .commit()
+                        .succeeded())
+                .isTrue();
+        assertThatExceptionOfType(UnknownOutcomeException.class)
+                .isThrownBy(() -> patient(error).put("key", "value"))
+                .matches(failure -> failure.is(error))
+                .withStackTraceContaining("repeatsReadsButNoWrites");
+        assertThatExceptionOfType(UnknownOutcomeException.class)
+                .isThrownBy(() -> patient(NOTHING, error).update("key", now -> "value"))
+                .matches(failure -> failure.is(error));
+    }
+
+    @Test
+    void repeatsAWriteThatWasDropped() {
+        assertThat(patient(EtcdError.PROPOSAL_DROPPED, new PutResponse(HEADER, null))
+                        .put("key", "value"))
+                .isEqualTo(7);
+    }
+
+    @Test
+    void reportsARefusalAndAStoppedMemberAtOnce() {
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> patient(EtcdError.PERMISSION_DENIED).put("key", "value"))
+                .isExactlyInstanceOf(QuorateException.class)
+                .matches(failure -> failure.code() == StatusCode.PERMISSION_DENIED);
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> patient(EtcdError.STOPPED).get("key"))
+                .matches(failure -> failure.is(EtcdError.STOPPED));
+    }
+
+    @Test
+    void cancelsACallAtTheTimeLimit() {
+        CompletableFuture<?> read = new CompletableFuture<>();
+        CompletableFuture<?> write = new CompletableFuture<>();
+        Quorate store = open(Duration.ofMillis(1), read, write).namespace("part/");
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> store.get("key"))
+                .isExactlyInstanceOf(QuorateException.class)
+                .matches(failure -> failure.code() == StatusCode.DEADLINE_EXCEEDED);
+        assertThatExceptionOfType(UnknownOutcomeException.class).isThrownBy(() -> store.delete("key"));
+        assertThat(read).isCancelled();
+        assertThat(write).isCancelled();
+    }
+
+    @Test
+    void keepsAnInterruptAndSendsNothingAfterIt() {
+        CompletableFuture<?> write = new CompletableFuture<>();
+        Quorate store = patient(write);
+        onCall = () -> Thread.currentThread().interrupt();
+        try {
+            assertThatExceptionOfType(UnknownOutcomeException.class)
+                    .isThrownBy(() -> store.put("key", "value"))
+                    .withCauseInstanceOf(InterruptedException.class);
+            assertThatExceptionOfType(QuorateException.class)
+                    .isThrownBy(() -> store.put("key", "value"))
+                    .isExactlyInstanceOf(QuorateException.class);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(write).isCancelled();
+    }
+
+    @Test
+    void namesTheArtifactOfAMissingProvider() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Quorate.open("mem:"))
+                .withMessageContaining("dev.quorate:quorate-server");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Quorate.open("https://localhost:1"))
+                .withMessageContaining("dev.quorate:quorate-client");
+    }
+}

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.embed;
+
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.StatusResponse;
+import dev.quorate.recipe.Scheduler;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts the history of a member, so that overwriting keys never fills its quota.
+ *
+ * <p>The history is divided into generations. One ends after 50,000 revisions, or once it has taken an eighth of the
+ * free quota, at most 64 MiB. Then all generations before it are compacted. Writes of this program are counted as they
+ * start, and wait if they fill a generation before the previous compaction is done. Writes of other clients are noticed
+ * four times per second. Thread-safe.
+ */
+final class HistoryLimit {
+    static final long GENERATION_REVISIONS = 50_000;
+    private static final long GENERATION_BYTES_MAX = 64 << 20;
+    private static final long GENERATION_BYTES_MIN = 64 << 10;
+    private static final long INHERITED_REVISIONS = 1000;
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Kv kv;
+    private final Maintenance maintenance;
+    private final Scheduler scheduler;
+
+    // Guarded by this.
+    private final Queue<Write<?>> waiting = new ArrayDeque<>();
+    private long generationStart = -1; // a revision; negative before the first check
+    private long generationBytes = GENERATION_BYTES_MIN;
+    private long writtenBytes; // in this generation, by this program
+    private long grownBytes; // in this generation, by all clients
+    private long lastSize;
+    private long target; // revision that is still to be compacted; 0 for none
+    private boolean checking; // until the compaction that a check starts is done
+    private boolean failing; // a compaction needs a leader, and so do writes: they need not wait for it
+    private boolean releasing;
+    private boolean closed;
+    private @Nullable Future<?> timer;
+
+    HistoryLimit(Kv kv, Maintenance maintenance, Scheduler scheduler) {
+        this.kv = kv;
+        this.maintenance = maintenance;
+        this.scheduler = scheduler;
+    }
+
+    /** Checks now, and then periodically. */
+    void start() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            timer = scheduler.schedule(this::start, CHECK_NANOS);
+        }
+        check();
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            if (timer != null) {
+                timer.cancel(false);
+            }
+        }
+        release();
+    }
+
+    /** Starts a write as soon as the history has room for it. Writes that wait keep their order. */
+    <T> CompletableFuture<T> admit(long bytes, Supplier<CompletableFuture<T>> call) {
+        Write<T> delayed = null;
+        synchronized (this) {
+            if (hasRoom() && waiting.isEmpty() && !releasing) {
+                writtenBytes += bytes;
+            } else {
+                delayed = new Write<>(bytes, call, new CompletableFuture<>());
+                waiting.add(delayed);
+            }
+        }
+        if (delayed == null) {
+            return call.get();
+        }
+        release();
+        return delayed.result();
+    }
+
+    private boolean hasRoom() {
+        return writtenBytes < generationBytes || failing || closed;
+    }
+
+    /** Starts the waiting writes that have room, and a check if some remain. One thread at a time does so. */
+    private void release() {
+        synchronized (this) {
+            if (releasing) {
+                return;
+            }
+            releasing = true;
+        }
+        while (true) {
+            Write<?> next;
+            boolean checks;
+            synchronized (this) {
+                next = hasRoom() ? waiting.poll() : null;
+                checks = next == null && !waiting.isEmpty() && !checking;
+                if (next == null && !checks) {
+                    releasing = false;
+                    return;
+                }
+                writtenBytes += next == null ? 0 : next.bytes();
+            }
+            if (next == null) {
+                check();
+            } else {
+                next.start();
+            }
+        }
+    }
+
+    private void check() {
+        synchronized (this) {
+            if (checking) {
+                return;
+            }
+            checking = true;
+        }
+        var unused = maintenance.status().thenCompose(this::compact).whenComplete((done, failure) -> {
+            synchronized (this) {
+                checking = false;
+                failing = failure != null
+                        && !(EtcdException.causeOf(failure) instanceof EtcdException known
+                                && known.is(EtcdError.COMPACTED));
+                target = failing ? target : 0;
+            }
+            release();
+        });
+    }
+
+    private CompletableFuture<?> compact(StatusResponse status) {
+        long revision = observe(status);
+        if (revision <= 0) {
+            return CompletableFuture.completedFuture(status);
+        }
+        CompletableFuture<?> compaction = kv.compact(new CompactionRequest(revision, true));
+        release();
+        return compaction;
+    }
+
+    /** Ends the generation if it is full, and returns the revision to compact; not positive for none. */
+    private synchronized long observe(StatusResponse status) {
+        long revision = status.header().revision();
+        long size = status.dbSizeInUseBytes();
+        long free = status.dbSizeQuotaBytes() <= 0 ? Long.MAX_VALUE : status.dbSizeQuotaBytes() - size;
+        generationBytes = Math.max(GENERATION_BYTES_MIN, Math.min(free / 8, GENERATION_BYTES_MAX));
+        if (generationStart < 0) {
+            // A program that restarts often never fills a generation.
+            target = revision - (size < generationBytes ? GENERATION_REVISIONS : INHERITED_REVISIONS);
+            generationStart = revision;
+            lastSize = size;
+        }
+        grownBytes += Math.max(0, size - lastSize);
+        lastSize = size;
+        long bytes = Math.max(writtenBytes, grownBytes);
+        if (bytes >= generationBytes || revision - generationStart >= GENERATION_REVISIONS) {
+            // With values that are large for the quota, even one generation is too much to retain.
+            target = bytes > free / 4 ? revision : generationStart;
+            generationStart = revision;
+            writtenBytes = 0;
+            grownBytes = 0;
+        }
+        return target;
+    }
+
+    /** A write that waits. */
+    private record Write<T>(long bytes, Supplier<CompletableFuture<T>> call, CompletableFuture<T> result) {
+        void start() {
+            if (!result.isDone()) {
+                var unused = CompletableFuture.completedFuture(call)
+                        .thenCompose(Supplier::get)
+                        .whenComplete((value, failure) -> {
+                            if (failure == null) {
+                                result.complete(value);
+                            } else {
+                                result.completeExceptionally(EtcdException.causeOf(failure));
+                            }
+                        });
+            }
+        }
+    }
+}
