@@ -221,6 +221,7 @@
           <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
             <!-- Fails a module whose tests hang. Far above the duration of any module. -->
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
@@ -245,8 +246,10 @@
         <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
+          <useModulePath>false</useModulePath> <!-- for tests only: the test jars share packages with the main code -->
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-requires-automatic,-path${compiler.lint.off}</arg>
+            <!-- module: a qualified export names modules that are built later. exports: OfferedApiTest checks this for the offered types. -->
+            <arg>-Xlint:all,-processing,-requires-automatic,-path,-module,-exports${compiler.lint.off}</arg>
             <arg>${compiler.werror}</arg>
             <arg>-parameters</arg>
             <arg>-XDstringConcat=inline</arg> <!-- the class-data archive cannot hold the code that a JVM generates for indy concatenation -->
@@ -286,6 +289,7 @@
         <configuration>
           <configLocation>${checks}/checkstyle.xml</configLocation>
           <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
+          <excludes>module-info.java</excludes> <!-- Checkstyle cannot parse it -->
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <consoleOutput>true</consoleOutput>
         </configuration>

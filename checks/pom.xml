@@ -84,6 +84,7 @@
         <configuration>
           <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
           <includes><include>*/src/main/java/**/*.java</include></includes>
+          <excludes><exclude>**/module-info.java</exclude></excludes>
           <testIncludes><include>*/src/test/java/**/*.java</include></testIncludes>
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks what the compiler cannot: that a module offers and finds the same on the module path as on the class path. */
+class ModuleDescriptorTest {
+    private static final Path TOP = Path.of("..");
+    private static final String SOURCES = "src/main/java";
+    private static final String SERVICES = "src/main/resources/META-INF/services";
+
+    static Stream<Path> described() {
+        return list(TOP).filter(module -> Files.exists(descriptor(module)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("described")
+    void keepsTheNameOfTheModule(Path module) {
+        assertThat(matches("(?m)^module ([\\w.]+)", read(descriptor(module))))
+                .isEqualTo(matches("<module.name>([^<]+)", read(module.resolve("pom.xml"))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("described")
+    void providesWhatTheServiceFilesName(Path module) {
+        List<String> registered = list(module.resolve(SERVICES))
+                .map(file -> file.getFileName() + " with " + String.join(", ", matches("(?m)^([\\w.]+)", read(file))))
+                .toList();
+        assertThat(directives(module, "provides")).containsExactlyInAnyOrderElementsOf(registered);
+    }
+
+    @ParameterizedTest
+    @MethodSource("described")
+    void usesEachServiceThatItLooksUp(Path module) {
+        String code = sources(module).map(ModuleDescriptorTest::read).collect(Collectors.joining());
+        List<String> literals = matches("(\\w+)\\.class\\b", code);
+        List<String> lookedUp = list(TOP)
+                .flatMap(provider -> list(provider.resolve(SERVICES)))
+                .map(file -> String.valueOf(file.getFileName()))
+                .filter(service -> literals.contains(service.substring(service.lastIndexOf('.') + 1)))
+                .toList();
+        assertThat(lookedUp).isSubsetOf(directives(module, "uses"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("described")
+    void exportsToEverybodyOnlyThePackagesWithOfferedTypes(Path module) {
+        List<String> offered = sources(module)
+                .map(ModuleDescriptorTest::read)
+                .filter(code -> matches("(?m)^@API\\(\\s*status = ([\\w.]+)", code).stream()
+                        .anyMatch(status -> !status.endsWith("INTERNAL")))
+                .flatMap(code -> matches("(?m)^package ([\\w.]+)", code).stream())
+                .distinct()
+                .toList();
+        assertThat(directives(module, "exports"))
+                .filteredOn(export -> !export.contains(" to "))
+                .containsExactlyInAnyOrderElementsOf(offered);
+    }
+
+    private static List<String> directives(Path module, String keyword) {
+        return matches("(?m)^ *" + keyword + " ([^;]+);", read(descriptor(module))).stream()
+                .map(directive -> directive.replaceAll("\\s+", " "))
+                .toList();
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static Path descriptor(Path module) {
+        return module.resolve(SOURCES).resolve("module-info.java");
+    }
+
+    private static Stream<Path> sources(Path module) {
+        return files(module.resolve(SOURCES));
+    }
+
+    private static Stream<Path> files(Path path) {
+        return Files.isDirectory(path) ? list(path).flatMap(ModuleDescriptorTest::files) : Stream.of(path);
+    }
+
+    private static Stream<Path> list(Path folder) {
+        if (!Files.isDirectory(folder)) {
+            return Stream.empty();
+        }
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.sorted().toList().stream();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/** A member that runs inside an application. */
+@SuppressWarnings("deprecation") // Face, which earlier adapters implement
+module dev.quorate.server {
+    requires transitive dev.quorate.api;
+    requires dev.quorate.files;
+    requires transitive dev.quorate.library;
+    requires dev.quorate.mvcc;
+    requires dev.quorate.raft;
+    requires transitive dev.quorate.raft.spi;
+    requires org.slf4j;
+    requires static org.snakeyaml.engine;
+    requires static transitive org.apiguardian.api;
+    requires static transitive org.jspecify;
+
+    exports dev.quorate.server.app;
+    exports dev.quorate.server.boot;
+    exports dev.quorate.server.config;
+    exports dev.quorate.server.config.text;
+    exports dev.quorate.server.embed;
+    exports dev.quorate.server.offline;
+
+    uses dev.quorate.api.discovery.ClusterDiscovery;
+    uses dev.quorate.api.face.Face;
+    uses dev.quorate.api.platform.Metrics;
+    uses dev.quorate.api.security.CredentialProvider;
+    uses dev.quorate.api.security.TlsProvider;
+    uses dev.quorate.api.snapshot.SnapshotFormat;
+    uses dev.quorate.api.storage.StorageEngineProvider;
+    uses dev.quorate.api.transport.ApiTransport;
+    uses dev.quorate.api.transport.MetricsEndpoint;
+    uses dev.quorate.raft.spi.PeerTransportProvider;
+
+    provides dev.quorate.spi.StoreProvider with
+            dev.quorate.server.embed.EmbeddedProvider;
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/** The storage engine on H2's MVStore. */
+module dev.quorate.storage.h2 {
+    requires transitive dev.quorate.api;
+    requires dev.quorate.files;
+    requires com.h2database.mvstore;
+    requires static transitive org.apiguardian.api;
+    requires static transitive org.jspecify;
+
+    exports dev.quorate.storage.h2;
+
+    provides dev.quorate.api.storage.StorageEngineProvider with
+            dev.quorate.storage.h2.H2EngineProvider,
+            dev.quorate.storage.h2.MemoryEngineProvider;
+}
