@@ -85,6 +85,7 @@
     <!-- Checks of doclint. The check "missing" runs only on newer JDKs, because JDK 17 requires @param tags on compact constructors too.
          Checkstyle requires Javadoc on every JDK. -->
     <compiler.doclint>all,-missing</compiler.doclint>
+    <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->
     <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
     <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine> <!-- for the JVMs of tests, which run for seconds -->
@@ -210,7 +211,7 @@
           <artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
-            <failOnWarnings>true</failOnWarnings>
+            <failOnWarnings>${javadoc.strict}</failOnWarnings>
             <quiet>true</quiet>
             <detectOfflineLinks>false</detectOfflineLinks> <!-- the modules have no web site -->
             <legacyMode>true</legacyMode> <!-- uses the class path; not all dependencies work on the module path -->
