@@ -49,7 +49,7 @@ final class Applications {
             if (dice > 60) {
                 fault(app);
             } else if (app.process.isRunning()) {
-                act(app);
+                app.process.run(() -> act(app));
             }
         }
         proceed();

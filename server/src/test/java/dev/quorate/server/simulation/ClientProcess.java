@@ -62,9 +62,20 @@ final class ClientProcess implements Scheduler {
         }
         Task task = tasks.remove();
         if (task.handle().complete(null)) {
-            task.work().run();
+            run(task.work());
         }
         return true;
+    }
+
+    /** Runs code of the application. An embedded member may crash in one of its calls, and then fails the next. */
+    void run(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            if (!isDead()) {
+                throw e;
+            }
+        }
     }
 
     boolean hasTasks() {

@@ -102,6 +102,7 @@ final class Holds {
             if (!evicted.contains(hold.claim().key().key())) {
                 Hold other = holders.put(hold.name(), hold);
                 hold.app().require(other == null, "no two holds of a name are valid at one time", hold, other);
+                hold.app().require(exists(hold.claim().key().key()), "a hold ends before its lease expires", hold);
             }
         }
         while (checkedRevision < world.revisions().last()) {

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,19 +181,21 @@ final class SimulatedChannel implements Channel {
             }
             boolean busy = false;
             if (server != null && server.isUp()) {
-                busy = world.nanos() >= requestsHeldUntilNanos && arrive(requests);
-                for (int i = 0; i < served.size(); i++) {
+                busy = world.nanos() >= requestsHeldUntilNanos && arrive(requests, server::isUp);
+                for (int i = 0; i < served.size() && server.isUp(); i++) {
                     busy |= served.get(i).proceed();
                 }
                 served.removeIf(ServedCall::isEnded);
             }
-            return (!ended && client.isRunning() && world.nanos() >= responsesHeldUntilNanos && arrive(responses))
-                    || busy;
+            return (!ended && world.nanos() >= responsesHeldUntilNanos && arrive(responses, client::isRunning)) || busy;
         }
 
-        private boolean arrive(Queue<Packet> packets) {
+        /** A member may crash while it serves a request. */
+        private boolean arrive(Queue<Packet> packets, BooleanSupplier receives) {
             boolean any = false;
-            while (!packets.isEmpty() && packets.element().dueNanos() <= world.nanos()) {
+            while (receives.getAsBoolean()
+                    && !packets.isEmpty()
+                    && packets.element().dueNanos() <= world.nanos()) {
                 packets.remove().arrival().run();
                 any = true;
             }
