@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.model.EventType;
+import dev.quorate.api.model.Events;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
+import dev.quorate.api.model.LeaseKeepAliveResponse;
+import dev.quorate.api.model.LeaseRevokeResponse;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.ResponseOp;
+import dev.quorate.api.model.SortOrder;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.model.WatchResponse;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keys, leases and watches as far as claims use them, in virtual time and with scripted failures. Leases do not expire
+ * by themselves. Calls are answered at once, on the thread of the test.
+ */
+final class LeasedStore implements Scheduler {
+    final Map<Bytes, KeyValue> keys = new TreeMap<>();
+    final Set<Long> leases = new HashSet<>();
+    final Services services = proxy(Services.class);
+
+    /** The failure of all calls, if any. */
+    @Nullable
+    EtcdError outage;
+
+    /** Whether watchers get no events, as on a member that lags. */
+    boolean silent;
+
+    long revision = 1;
+    int calls;
+
+    private final List<Watcher> watchers = new ArrayList<>();
+    private final Map<String, Queue<Script>> scripts = new HashMap<>();
+    private final List<Timer> timers = new ArrayList<>();
+    private long now;
+    private long lastLease;
+
+    private record Timer(long dueNanos, Runnable task, CompletableFuture<Void> handle) {}
+
+    private interface Script {
+        CompletableFuture<Object> answer(Supplier<CompletableFuture<Object>> call);
+    }
+
+    private void script(String method, Script script) {
+        scripts.computeIfAbsent(method, name -> new ArrayDeque<>()).add(script);
+    }
+
+    void refuseNext(String method, EtcdError error) {
+        script(method, call -> CompletableFuture.failedFuture(error.exception()));
+    }
+
+    /** Applies the next call of a method, but answers with a timeout. */
+    void loseNextAnswer(String method) {
+        script(
+                method,
+                call -> call.get()
+                        .thenCompose(answer -> CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception())));
+    }
+
+    /** Keeps the next call of a method in flight until the result is run. It is applied even if it was canceled. */
+    Runnable delayNext(String method) {
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        script(method, call -> arrival.thenCompose(arrived -> call.get()).copy());
+        return () -> arrival.complete(null);
+    }
+
+    private <T> T proxy(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "kv", "leases", "watches" -> proxy(method.getReturnType());
+                    case "open" -> new Watcher((Runnable) arguments[0]);
+                    default -> call(method.getName(), arguments[0]);
+                }));
+    }
+
+    private CompletableFuture<Object> call(String method, Object argument) {
+        calls++;
+        if (outage != null) {
+            return CompletableFuture.failedFuture(outage.exception());
+        }
+        Supplier<CompletableFuture<Object>> call =
+                () -> CompletableFuture.supplyAsync(() -> apply(method, argument), Runnable::run);
+        Script script = scripts.getOrDefault(method, new ArrayDeque<>()).poll();
+        return script == null ? call.get() : script.answer(call);
+    }
+
+    private ResponseHeader header() {
+        return ResponseHeader.ofRevision(revision);
+    }
+
+    private Object apply(String method, Object argument) {
+        return switch (method) {
+            case "range" -> range((RangeRequest) argument);
+            case "txn" -> txn((TxnRequest) argument);
+            case "grant" -> {
+                leases.add(++lastLease);
+                yield new LeaseGrantResponse(header(), lastLease, ((LeaseGrantRequest) argument).ttlSeconds());
+            }
+            case "keepAlive" ->
+                new LeaseKeepAliveResponse(header(), (Long) argument, leases.contains(argument) ? 10 : 0);
+            case "revoke" -> revoke((Long) argument);
+            default -> throw new AssertionError(method);
+        };
+    }
+
+    private RangeResponse range(RangeRequest request) {
+        Comparator<KeyValue> byAge = Comparator.comparingLong(KeyValue::createRevision);
+        List<KeyValue> found = keys.values().stream()
+                .filter(key -> request.range().contains(key.key()))
+                .filter(key -> request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
+                .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
+                .limit(1)
+                .toList();
+        return new RangeResponse(header(), KeyValues.of(found), false, found.size());
+    }
+
+    private TxnResponse txn(TxnRequest request) {
+        boolean absent = request.compares().stream()
+                .noneMatch(compare -> keys.containsKey(compare.range().key()));
+        List<ResponseOp> responses = new ArrayList<>();
+        for (RequestOp op : absent ? request.success() : request.failure()) {
+            responses.add(op instanceof PutRequest put ? put(put) : range((RangeRequest) op));
+        }
+        return new TxnResponse(header(), absent, responses);
+    }
+
+    private PutResponse put(PutRequest put) {
+        if (!leases.contains(put.lease())) {
+            throw EtcdError.LEASE_NOT_FOUND.exception();
+        }
+        revision++;
+        KeyValue old = keys.get(put.key());
+        long created = old == null ? revision : old.createRevision();
+        keys.put(put.key(), new KeyValue(put.key(), created, revision, 1, put.value(), put.lease()));
+        return new PutResponse(header(), null);
+    }
+
+    LeaseRevokeResponse revoke(long lease) {
+        if (!leases.remove(lease)) {
+            throw EtcdError.LEASE_NOT_FOUND.exception();
+        }
+        List.copyOf(keys.values()).stream().filter(key -> key.lease() == lease).forEach(key -> delete(key.key()));
+        return new LeaseRevokeResponse(header());
+    }
+
+    void delete(Bytes key) {
+        KeyValue old = Objects.requireNonNull(keys.remove(key));
+        revision++;
+        Events events = Events.ofEncoded(List.of(Events.encode(EventType.DELETE, old.encode(), null)));
+        List.copyOf(watchers).stream()
+                .filter(watcher -> !silent && watcher.key.equals(key))
+                .forEach(watcher -> watcher.send(new WatchResponse(header(), 0, false, false, 0, "", false, events)));
+    }
+
+    /** Cancels all watchers, with a compact revision or 0. */
+    void endWatchers(long compactRevision) {
+        WatchResponse end = new WatchResponse(header(), 0, false, true, compactRevision, "", false, Events.EMPTY);
+        List.copyOf(watchers).forEach(watcher -> watcher.send(end));
+    }
+
+    /** Returns whether no timer and no watcher is left. */
+    boolean isIdle() {
+        return watchers.isEmpty() && timers.stream().allMatch(timer -> timer.handle.isDone());
+    }
+
+    @Override
+    public long nanos() {
+        return now;
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delayNanos) {
+        Timer timer = new Timer(now + delayNanos, task, new CompletableFuture<>());
+        timers.add(timer);
+        timers.sort(Comparator.comparingLong(Timer::dueNanos));
+        return timer.handle;
+    }
+
+    void pass(long millis) {
+        long end = now + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (!timers.isEmpty() && timers.get(0).dueNanos <= end) {
+            Timer timer = timers.remove(0);
+            now = Math.max(now, timer.dueNanos);
+            if (timer.handle.complete(null)) {
+                timer.task.run();
+            }
+        }
+        now = end;
+    }
+
+    /** Lets time pass without running a timer, as in a pause of the JVM. */
+    void jump(long millis) {
+        now += TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    private final class Watcher implements WatchStream {
+        private final Runnable onAvailable;
+        private final Queue<WatchResponse> responses = new ArrayDeque<>();
+        private Bytes key = Bytes.EMPTY;
+        private boolean closed;
+
+        Watcher(Runnable onAvailable) {
+            this.onAvailable = onAvailable;
+        }
+
+        void send(WatchResponse response) {
+            responses.add(response);
+            onAvailable.run();
+        }
+
+        @Override
+        public void create(WatchCreateRequest request) {
+            key = request.range().key();
+            if (!closed) {
+                watchers.add(this);
+            }
+        }
+
+        @Override
+        public void cancel(long watchId) {}
+
+        @Override
+        public void requestProgress() {}
+
+        @Override
+        public @Nullable WatchResponse poll() {
+            return responses.poll();
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            watchers.remove(this);
+        }
+    }
+}
