@@ -14,6 +14,7 @@ module dev.quorate.library {
             dev.quorate.discovery,
             dev.quorate.server;
     exports dev.quorate.spi to
+            dev.quorate.client,
             dev.quorate.server;
 
     uses dev.quorate.spi.StoreProvider;

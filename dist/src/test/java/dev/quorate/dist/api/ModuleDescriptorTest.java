@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +22,9 @@ class ModuleDescriptorTest {
     private static final Path TOP = Path.of("..");
     private static final String SOURCES = "src/main/java";
     private static final String SERVICES = "src/main/resources/META-INF/services";
+    private static final Map<Path, Set<String>> IMPORTS = list(TOP)
+            .filter(ModuleDescriptorTest::isLibrary)
+            .collect(Collectors.toMap(module -> module, ModuleDescriptorTest::importedPackages));
 
     static Stream<Path> described() {
         return list(TOP).filter(module -> Files.exists(descriptor(module)));
@@ -27,8 +33,7 @@ class ModuleDescriptorTest {
     @ParameterizedTest
     @MethodSource("described")
     void keepsTheNameOfTheModule(Path module) {
-        assertThat(matches("(?m)^module ([\\w.]+)", read(descriptor(module))))
-                .isEqualTo(matches("<module.name>([^<]+)", read(module.resolve("pom.xml"))));
+        assertThat(matches("(?m)^module ([\\w.]+)", read(descriptor(module)))).containsExactly(moduleName(module));
     }
 
     @ParameterizedTest
@@ -66,6 +71,44 @@ class ModuleDescriptorTest {
         assertThat(directives(module, "exports"))
                 .filteredOn(export -> !export.contains(" to "))
                 .containsExactlyInAnyOrderElementsOf(offered);
+    }
+
+    /** The compiler checks this only for a module with a descriptor. An automatic module would fail when it runs. */
+    @ParameterizedTest
+    @MethodSource("described")
+    void exportsEachPackageToTheLibrariesThatImportIt(Path module) {
+        List<String> exports = directives(module, "exports");
+        List<String> missing = new ArrayList<>();
+        IMPORTS.forEach((library, packages) -> packages.stream()
+                .filter(name -> !library.equals(module) && Files.exists(packageInfo(module, name)))
+                .filter(name -> exports.stream().noneMatch(export -> reaches(export, name, library)))
+                .forEach(name -> missing.add(name + " to " + moduleName(library))));
+        assertThat(missing).isEmpty();
+    }
+
+    private static boolean reaches(String export, String name, Path library) {
+        List<String> words = List.of(export.split(",? "));
+        return words.get(0).equals(name) && (words.size() == 1 || words.lastIndexOf(moduleName(library)) > 0);
+    }
+
+    private static Path packageInfo(Path module, String name) {
+        return module.resolve(SOURCES).resolve(name.replace('.', '/')).resolve("package-info.java");
+    }
+
+    private static String moduleName(Path module) {
+        return matches("<module.name>([^<]+)", read(module.resolve("pom.xml"))).get(0);
+    }
+
+    private static boolean isLibrary(Path module) {
+        return matches("<artifactId>quorate-([\\w-]+)", read(TOP.resolve("bom/pom.xml")))
+                        .contains(String.valueOf(module.getFileName()))
+                && Files.exists(module.resolve(SOURCES));
+    }
+
+    private static Set<String> importedPackages(Path module) {
+        return sources(module)
+                .flatMap(file -> matches("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]", read(file)).stream())
+                .collect(Collectors.toSet());
     }
 
     private static List<String> directives(Path module, String keyword) {
