@@ -21,7 +21,8 @@
 
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
-    <!-- Only ElectedJob needs it, for the connections between its members. -->
+    <!-- Only ElectedJob needs these two, for the connections and the snapshots between its members. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +23,27 @@ class ExamplesTest {
         assertEquals(
                 List.of("at the start: db1:5432", "after the move: db2:6432", "the first snapshot still has: db1:5432"),
                 run(ConfigurationView.class));
+    }
+
+    @Test
+    void serviceRegistry() throws Exception {
+        assertEquals(
+                List.of(
+                        "services/billing/a is up: [10.0.0.1:8080]",
+                        "services/billing/b is up: [10.0.0.1:8080, 10.0.0.2:8080]",
+                        "services/billing/a is down: [10.0.0.2:8080]"),
+                run(ServiceRegistry.class));
+    }
+
+    @Test
+    void electedJob() throws Exception {
+        String output = String.join("\n", run(ElectedJob.class));
+        // On a slow machine, the leadership may move more often.
+        Matcher handover = Pattern.compile("(?s)([abc]) runs the job with token (\\d+)\n"
+                        + "(?=.*stopping \\1\n).*(?!\\1)([abc]) runs the job with token (\\d+)\n.*\\3 has taken over.*")
+                .matcher(output);
+        assertTrue(handover.matches(), output);
+        assertTrue(Long.parseLong(handover.group(4)) > Long.parseLong(handover.group(2)), output);
     }
 
     private List<String> run(Class<?> program) throws Exception {
