@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import dev.quorate.api.model.RangeResponse;
-import dev.quorate.api.inbound.Services;
-import dev.quorate.api.error.StatusCode;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.RangeResponse;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The start of a watch or a view on a store that never answers. */
 @Timeout(60)
@@ -21,15 +21,16 @@ class ListeningTest {
     private Runnable onCreate = () -> {};
 
     private <T> T silent(Class<T> port) {
-        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
-            switch (method.getName()) {
-                case "create" -> onCreate.run();
-                case "close" -> streamClosed.complete(true);
-                default -> {}
-            }
-            Class<?> type = method.getReturnType();
-            return type == CompletableFuture.class ? page : type.isInterface() ? silent(type) : null;
-        }));
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
+                    switch (method.getName()) {
+                        case "create" -> onCreate.run();
+                        case "close" -> streamClosed.complete(true);
+                        default -> {}
+                    }
+                    Class<?> type = method.getReturnType();
+                    return type == CompletableFuture.class ? page : type.isInterface() ? silent(type) : null;
+                }));
     }
 
     private Quorate open(Duration limit) {
@@ -37,7 +38,9 @@ class ListeningTest {
     }
 
     private static void assertFails(Runnable call, StatusCode code) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(QuorateException.class, e -> assertThat(e.code()).isEqualTo(code));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        QuorateException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     @Test
