@@ -178,9 +178,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #watch(String, long, Consumer)}, for bytes. */
-    default Subscription watch(Bytes prefix, long fromRevision, Consumer<List<Change>> listener) {
-        return builder(services()).open().watch(prefix, fromRevision, listener);
-    }
+    Subscription watch(Bytes prefix, long fromRevision, Consumer<List<Change>> listener);
 
     /** Like {@link #view(String, Consumer)}, without a listener. */
     default View view(String prefix) {
@@ -207,9 +205,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #view(String, Consumer)}, for bytes. */
-    default View view(Bytes prefix, Consumer<List<Change>> listener) {
-        return builder(services()).open().view(prefix, listener);
-    }
+    View view(Bytes prefix, Consumer<List<Change>> listener);
 
     /**
      * Waits for a lock, in the order of arrival and through any outage. A waiter that loses its lease or its key enters
@@ -227,9 +223,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #lock(String)}, for bytes. */
-    default Hold lock(Bytes name) throws InterruptedException {
-        return builder(services()).open().lock(name);
-    }
+    Hold lock(Bytes name) throws InterruptedException;
 
     /**
      * Like {@link #lock(String)}, but gives up after some time, and then leaves no key behind. A free lock is acquired
@@ -244,9 +238,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #tryLock(String, Duration)}, for bytes. */
-    default Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException {
-        return builder(services()).open().tryLock(name, wait);
-    }
+    Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException;
 
     /**
      * Campaigns in an election until the result is closed, and runs a task on a new daemon thread in each term. Returns
@@ -265,9 +257,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #lead(String, String, LeaderTask)}, for bytes. */
-    default Subscription lead(Bytes name, Bytes value, LeaderTask task) {
-        return builder(services()).open().lead(name, value, task);
-    }
+    Subscription lead(Bytes name, Bytes value, LeaderTask task);
 
     /**
      * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the
@@ -285,9 +275,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #register(String, String)}, for bytes. */
-    default Subscription register(Bytes key, Bytes value) {
-        return builder(services()).open().register(key, value);
-    }
+    Subscription register(Bytes key, Bytes value);
 
     /**
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
