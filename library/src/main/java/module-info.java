@@ -8,6 +8,8 @@ module dev.quorate.library {
     exports dev.quorate;
     exports dev.quorate.namespace to
             dev.quorate.proxy;
+    exports dev.quorate.guest to
+            dev.quorate.server;
     exports dev.quorate.recipe to
             dev.quorate.client,
             dev.quorate.ctl,

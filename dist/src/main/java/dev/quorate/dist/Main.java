@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist;
 
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.GoText;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.ReadinessNotifier;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
@@ -138,7 +138,7 @@ public final class Main {
             StartLine.log(settings, read, log);
             Logging.silently(() -> WarmUp.run(Long.getLong("quorate.warmup.millis", 0)));
             config = read.config();
-            Metrics metrics = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
+            Metrics metrics = Adapters.INSTALLED.first(Metrics.class).orElse(Metrics.NONE);
             FeatureGate.register(metrics, read.gates());
             member = RunningMember.launch(config, metrics, read.discardsV2Data());
         } catch (InvalidSettingException e) {
@@ -214,10 +214,9 @@ public final class Main {
         }
         Logger log = Logs.of(Main.class);
         try {
-            ServiceLoader.load(ReadinessNotifier.class)
-                    .findFirst()
-                    .or(() -> ServiceLoader.load(dev.quorate.api.face.ReadyNotice.class)
-                            .findFirst())
+            Adapters.INSTALLED
+                    .first(ReadinessNotifier.class)
+                    .or(() -> Adapters.INSTALLED.first(dev.quorate.api.face.ReadyNotice.class))
                     .orElseThrow(() -> new IOException("no transport on the class path can send the notification"))
                     .send(supervisor);
             log.info("successfully notified init daemon");

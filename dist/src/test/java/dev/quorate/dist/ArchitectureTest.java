@@ -182,7 +182,11 @@ class ArchitectureTest {
                 line("server.boot", """
                         schema membership raft.log raft.node server.audit server.backup server.config server.corruption
                         server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
-                line("server.embed", "alarm recipe spi server.config.. server.boot", "dev.quorate"),
+                line(
+                        "server.embed",
+                        "alarm recipe spi server.config.. server.boot server.runtime guest",
+                        "dev.quorate",
+                        SPI),
                 line("server.offline", """
                         schema mvcc membership raft.log
                         server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));

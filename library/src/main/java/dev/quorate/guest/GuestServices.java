@@ -52,15 +52,30 @@ public final class GuestServices {
      * @param chosen runs the code of the application; null for daemon threads, which also run what it rejects
      */
     public GuestServices(Services direct, @Nullable Executor chosen) {
-        executor = chosen == null
-                ? ownThreads
-                : task -> {
-                    try {
-                        chosen.execute(task);
-                    } catch (RejectedExecutionException e) {
-                        ownThreads.execute(task);
+        this(direct, chosen, error -> {
+            throw error;
+        });
+    }
+
+    /** Wraps services whose owner receives each {@link Error} in a subscription, on a thread of the executor. */
+    public GuestServices(Services direct, @Nullable Executor chosen, Consumer<Error> onError) {
+        Executor preferred = chosen == null ? ownThreads : chosen;
+        executor = task -> {
+            Runnable guarded = () -> {
+                try {
+                    task.run();
+                } catch (Error e) {
+                    if (!calls.isStopped()) {
+                        onError.accept(e);
                     }
-                };
+                }
+            };
+            try {
+                preferred.execute(guarded);
+            } catch (RejectedExecutionException e) {
+                ownThreads.execute(guarded);
+            }
+        };
         services = (Services) wrap(Services.class, direct);
     }
 

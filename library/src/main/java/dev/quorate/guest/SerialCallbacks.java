@@ -53,6 +53,11 @@ final class SerialCallbacks implements Executor {
                 System.getLogger(GuestServices.class.getName())
                         .log(System.Logger.Level.ERROR, "a callback has thrown an exception", e);
                 onFailure.accept(e);
+                if (e instanceof Error error) {
+                    executor.execute(() -> {
+                        throw error; // in a task of its own, so that the remaining callbacks still run
+                    });
+                }
             }
         }
     }

@@ -2,6 +2,7 @@
 package dev.quorate.proxy;
 
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -12,7 +13,6 @@ import dev.quorate.proxy.cluster.GrpcUpstream;
 import dev.quorate.proxy.service.ProxyCore;
 import java.io.IOException;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
@@ -70,15 +70,15 @@ public final class GrpcProxy implements AutoCloseable {
         ProxyCore services = ProxyCore.start(
                 upstream, settings.services(), timer, GuardedTimer::nanos, memory, metrics, pages::read);
         core = services;
-        ApiTransport.Running clients = ServiceLoader.load(ApiTransport.class)
-                .findFirst()
+        ApiTransport.Running clients = Adapters.INSTALLED
+                .first(ApiTransport.class)
                 .orElseThrow(() -> new IOException("no transport is on the class path: add quorate-transport-grpc"))
                 .prepare(services, settings.listener(), metrics, faults, StallDetector.NONE);
         transport = clients;
         clients.listen();
         if (!settings.metricsUrls().isEmpty()) {
-            metricsPorts = ServiceLoader.load(MetricsEndpoint.class)
-                    .findFirst()
+            metricsPorts = Adapters.INSTALLED
+                    .first(MetricsEndpoint.class)
                     .orElseThrow(() -> new IOException("no module on the class path serves metrics"))
                     .start(settings.metricsUrls(), settings.listener().tls(), services, metrics);
         }

@@ -255,11 +255,17 @@ public final class Bytes implements Comparable<Bytes> {
         return result;
     }
 
-    /** Returns the first 64 bytes in hexadecimal. */
+    /** Returns the first 64 bytes for a human reader: in quotes if they are printable UTF-8, else in hexadecimal. */
     @Override
     public String toString() {
         int shown = Math.min(length, 64);
-        String hex = HexFormat.of().formatHex(array, offset, offset + shown);
-        return length > shown ? hex + "…(" + length + " bytes)" : hex;
+        int whole = shown; // without a character that is cut in two
+        while (whole < length && whole > shown - 3 && (array[offset + whole] & 0xC0) == 0x80) {
+            whole--;
+        }
+        String text = new String(array, offset, whole, StandardCharsets.UTF_8);
+        boolean printable = text.chars().noneMatch(c -> Character.isISOControl(c) || c == 0xFFFD);
+        String start = printable ? '"' + text + '"' : HexFormat.of().formatHex(array, offset, offset + shown);
+        return length > shown ? start + "…(" + length + " bytes)" : start;
     }
 }

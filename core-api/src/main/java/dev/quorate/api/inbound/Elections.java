@@ -14,9 +14,17 @@ import org.apiguardian.api.API;
  * Leader elections that are represented by keys with a lease. Cancelling the future of a pending campaign removes it
  * from the queue.
  *
+ * <p>These are etcd's RPCs. <b>Applications should use {@code Quorate.lead} of {@code quorate-library}</b>, because:
+ *
+ * <ul>
+ *   <li>Nothing renews the lease, and the leader is not notified when it expires.
+ *   <li>A campaign succeeds even if its lease has ended while it waited, so two campaigns can succeed at once.
+ *   <li>Campaigns with the same lease share one key, so they do not exclude each other.
+ * </ul>
+ *
  * <p>Methods return at once and do not throw. The returned futures fail with
- * {@link dev.quorate.api.error.EtcdException} for expected outcomes. They are completed on a thread of the member, so a
- * callback must not block; run longer work on an executor of its own. Thread-safe.
+ * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
+ * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Elections {
@@ -64,7 +72,9 @@ public interface Elections {
      */
     CompletableFuture<ResignResponse> resign(Leader leader);
 
-    /** Receives the leaders of an election. Its methods are called one at a time and must not block. */
+    /**
+     * Receives the leaders of an election. Its methods are called one at a time; those of a transport must not block.
+     */
     interface Observer {
         /**
          * Called when the leader or its value has changed.

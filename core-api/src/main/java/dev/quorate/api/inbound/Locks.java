@@ -10,9 +10,16 @@ import org.apiguardian.api.API;
 /**
  * Locks that are represented by keys with a lease. Cancelling the future of a pending lock removes it from the queue.
  *
+ * <p>These are etcd's RPCs. <b>Applications should use {@code Quorate.lock} of {@code quorate-library}</b>, because:
+ *
+ * <ul>
+ *   <li>Nothing renews the lease, and the holder is not notified when it expires. There is no fencing token.
+ *   <li>Calls with the same lease share one key, so they do not exclude each other.
+ * </ul>
+ *
  * <p>Methods return at once and do not throw. The returned futures fail with
- * {@link dev.quorate.api.error.EtcdException} for expected outcomes. They are completed on a thread of the member, so a
- * callback must not block; run longer work on an executor of its own. Thread-safe.
+ * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
+ * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Locks {

@@ -15,8 +15,8 @@ import org.apiguardian.api.API;
  * Maintenance of a member.
  *
  * <p>Methods return at once and do not throw. The returned futures fail with
- * {@link dev.quorate.api.error.EtcdException} for expected outcomes. They are completed on a thread of the member, so a
- * callback must not block; run longer work on an executor of its own. Thread-safe.
+ * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
+ * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Maintenance {

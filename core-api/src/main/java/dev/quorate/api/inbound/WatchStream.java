@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The caller pulls the responses. The size of the queue in bytes is bounded. A watcher that does not fit is served
  * from storage when there is room again, so no event is lost.
  *
+ * <p>When an embedded member or a client stops, its application is signalled. Each watcher is then canceled with the
+ * text of {@link dev.quorate.api.error.EtcdError#STOPPED}. A stream without watchers gets one such response, with id
+ * -1.
+ *
  * <p>Thread-safe, except that {@link #poll} must be called by one thread at a time.
  */
 @API(status = API.Status.EXPERIMENTAL)

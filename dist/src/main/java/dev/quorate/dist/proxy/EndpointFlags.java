@@ -3,12 +3,12 @@ package dev.quorate.dist.proxy;
 
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.proxy.EndpointDiscovery;
 import dev.quorate.server.config.text.Declarations;
 import java.io.IOException;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /** Flags of both proxies: their own address, and how they find the members. */
 record EndpointFlags(String listenAddress, List<String> endpoints, String domain, String service, boolean insecure) {
@@ -36,15 +36,15 @@ record EndpointFlags(String listenAddress, List<String> endpoints, String domain
         if (domain.isEmpty()) {
             return List.of();
         }
-        ClusterDiscovery discovery = ServiceLoader.load(ClusterDiscovery.class)
-                .findFirst()
+        ClusterDiscovery discovery = Adapters.INSTALLED
+                .first(ClusterDiscovery.class)
                 .orElseThrow(() -> new IOException("no module on the class path reads DNS: add quorate-discovery"));
         return new EndpointDiscovery(discovery, tlsProvider()).find(domain, service, insecure, caFile);
     }
 
     static TlsProvider tlsProvider() throws IOException {
-        return ServiceLoader.load(TlsProvider.class)
-                .findFirst()
+        return Adapters.INSTALLED
+                .first(TlsProvider.class)
                 .orElseThrow(() -> new IOException("no TLS provider is on the class path: add quorate-security"));
     }
 }

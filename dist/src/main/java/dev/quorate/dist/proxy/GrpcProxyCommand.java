@@ -2,6 +2,7 @@
 package dev.quorate.dist.proxy;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -31,7 +32,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -193,7 +193,7 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
                         resolverTtlSeconds),
                 listener(tls),
                 metricsUrl.isEmpty() ? List.of() : List.of(metricsUrl));
-        Metrics metrics = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
+        Metrics metrics = Adapters.INSTALLED.first(Metrics.class).orElse(Metrics.NONE);
         GrpcProxy proxy = GrpcProxy.start(settings, metrics, failure);
         LOG.atInfo().addKeyValue("address", flags.listenAddress()).log("started gRPC proxy");
         return proxy;

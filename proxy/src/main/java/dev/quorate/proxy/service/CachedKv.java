@@ -110,7 +110,8 @@ record CachedKv(Kv kv, KvCache cache, boolean readsCached, ProxyMetrics metrics)
     private <A> CompletableFuture<A> invalidate(
             List<KeyRange> changed, CompletableFuture<A> response, Function<A, ResponseHeader> header) {
         return response.whenComplete((complete, failure) -> cache.invalidate(
-                changed, failure == null ? header.apply(complete).revision() : 0));
+                        changed, failure == null ? header.apply(complete).revision() : 0))
+                .copy(); // a stage that its caller cancels skips its action
     }
 
     @Override

@@ -125,7 +125,8 @@ final class LeasingSession implements Upstream.Responses {
                             cache.drop(key);
                             return counted.range(read);
                         })
-                .whenComplete((response, failure) -> cache.evict().forEach(this::release));
+                .whenComplete((response, failure) -> cache.evict().forEach(this::release))
+                .copy();
     }
 
     private RangeResponse handleClaim(Bytes key, ClaimCache.Slot slot, TxnResponse response) {

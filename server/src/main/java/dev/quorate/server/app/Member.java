@@ -95,9 +95,12 @@ public final class Member {
     private final MembershipApplier members;
     private final Applier applier;
     private final AtomicBoolean removed = new AtomicBoolean();
-    private final CompletableFuture<Void> publishedBySnapshot = new CompletableFuture<>();
+    private volatile Publication publication;
     private volatile @Nullable Consensus consensus;
     private volatile @Nullable ServiceSet services;
+
+    /** Client URLs to publish, and a future that completes when a snapshot has them. */
+    private record Publication(List<String> clientUrls, CompletableFuture<Void> bySnapshot) {}
 
     private Member(
             MemberState state,
@@ -106,6 +109,7 @@ public final class Member {
             Environment environment,
             Peers peers) {
         this.settings = settings;
+        publication = new Publication(settings.clientUrls(), new CompletableFuture<>());
         this.peers = peers;
         this.environment = environment;
         this.state = state;
@@ -168,16 +172,17 @@ public final class Member {
         state.support().compactor().schedule();
         members.onInstalled();
         leaders.extendLeases();
-        if (isPublished()) {
-            publishedBySnapshot.complete(null);
+        Publication wanted = publication;
+        if (isPublished(wanted.clientUrls())) {
+            wanted.bySnapshot().complete(null);
         }
     }
 
-    private boolean isPublished() {
+    private boolean isPublished(List<String> clientUrls) {
         var known = state.membership().member(settings.memberId());
         return known != null
                 && known.name().equals(settings.name())
-                && known.clientUrls().equals(settings.clientUrls());
+                && known.clientUrls().equals(clientUrls);
     }
 
     /**
@@ -408,11 +413,11 @@ public final class Member {
     public CompletableFuture<Void> publish() {
         ServiceSet set = set();
         return CompletableFuture.anyOf(
-                        publishedBySnapshot,
+                        publication.bySnapshot(),
                         set.replication
                                 .proposals()
                                 .propose(new Command.ClusterMemberAttrSet(
-                                        settings.memberId(), settings.name(), settings.clientUrls())))
+                                        settings.memberId(), settings.name(), publication.clientUrls())))
                 .handle((done, failure) -> {
                     if (failure == null || isStopped()) {
                         return CompletableFuture.<Void>completedFuture(null);
@@ -430,6 +435,12 @@ public final class Member {
                     boolean alone = state.membership().members().size() == 1;
                     return alone ? setInitialClusterVersion(set) : CompletableFuture.completedFuture(null);
                 });
+    }
+
+    /** Publishes other client URLs than the configured ones, like {@link #publish()}. */
+    public CompletableFuture<Void> publish(List<String> clientUrls) {
+        publication = new Publication(clientUrls, new CompletableFuture<>());
+        return publish();
     }
 
     private CompletableFuture<Void> setInitialClusterVersion(ServiceSet set) {

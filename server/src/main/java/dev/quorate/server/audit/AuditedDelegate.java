@@ -26,11 +26,13 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
 
     @Override
     public CompletableFuture<?> require(TxnRequest request, boolean linearizable) {
-        return delegate.require(request, linearizable).whenComplete((permitted, failure) -> {
-            if (failure != null) {
-                audit.denied(Subject.ofTxn(KvMethods.TXN, request), failure);
-            }
-        });
+        return delegate.require(request, linearizable)
+                .whenComplete((permitted, failure) -> {
+                    if (failure != null) {
+                        audit.denied(Subject.ofTxn(KvMethods.TXN, request), failure);
+                    }
+                })
+                .copy();
     }
 
     @Override
@@ -38,10 +40,11 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
         CallAudit identified = audit.identified();
         CompletableFuture<TxnResponse> result = delegate.txn(request, effect);
         return result.whenComplete((response, failure) -> {
-            if (response == null || hasWritten(response)) {
-                identified.change(Subject.ofTxn(KvMethods.TXN, effect), result, TxnResponse::header);
-            }
-        });
+                    if (response == null || hasWritten(response)) {
+                        identified.change(Subject.ofTxn(KvMethods.TXN, effect), result, TxnResponse::header);
+                    }
+                })
+                .copy();
     }
 
     private static boolean hasWritten(ResponseOp response) {

@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -37,14 +37,15 @@ final class ClientPorts implements AutoCloseable {
      *
      * @throws BootException if there is no transport, or an address cannot be used
      */
-    synchronized void reserve(ClientConfig config) {
+    synchronized void reserve(ClientConfig config, Adapters adapters) {
         if (config.listenUrls().isEmpty()) {
             return;
         }
-        found = Stream.concat(
-                        ServiceLoader.load(ApiTransport.class).stream().map(ServiceLoader.Provider::get),
-                        FaceTransport.load(watchProgressInterval))
-                .toList();
+        found = adapters.passed(ApiTransport.class)
+                .map(List::of)
+                .orElseGet(
+                        () -> Stream.concat(adapters.all(ApiTransport.class), FaceTransport.load(watchProgressInterval))
+                                .toList());
         if (found.isEmpty()) {
             throw new BootException("no transport is on the class path to listen on " + config.listenUrls()
                     + ": add quorate-transport-grpc");

@@ -38,7 +38,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      * @throws BootException if the settings contradict each other or the existing cluster
      */
     static ClusterBootstrap of(MemberConfig configured, RemoteMembers others) {
-        MemberConfig config = DiscoveredCluster.resolve(configured);
+        MemberConfig config = others.discover(configured);
         return config.cluster().initialState() == ClusterConfig.State.NEW
                 ? ofNew(config, others)
                 : ofExisting(config, others);

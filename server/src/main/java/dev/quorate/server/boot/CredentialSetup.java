@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.security.CredentialProvider;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.api.text.FailureText;
@@ -12,7 +13,6 @@ import dev.quorate.server.runtime.Credentials;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,7 @@ final class CredentialSetup {
      * @return null if the class path has no implementation, so that users cannot log in with passwords
      * @throws BootException if the configured tokens are not available
      */
-    static @Nullable Credentials load(AuthConfig config, Executor executor) {
+    static @Nullable Credentials load(AuthConfig config, Executor executor, Adapters adapters) {
         if (!config.isBcryptCostValid()) {
             LOG.atWarn()
                     .addKeyValue("min-cost", 4)
@@ -58,8 +58,7 @@ final class CredentialSetup {
                     .addKeyValue("given-cost", config.bcryptCost())
                     .log("use default bcrypt cost instead of the invalid given cost");
         }
-        CredentialProvider provider =
-                ServiceLoader.load(CredentialProvider.class).findFirst().orElse(null);
+        CredentialProvider provider = adapters.first(CredentialProvider.class).orElse(null);
         try {
             TokenSigner signer = signer(config, provider);
             return provider == null ? null : new Credentials(provider.passwords(), executor, signer);

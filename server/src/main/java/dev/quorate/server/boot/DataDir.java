@@ -98,7 +98,7 @@ public final class DataDir implements AutoCloseable {
                 MemberReplacement.resume(data);
                 DurableFiles.createPrivateDirectories(member);
             }
-            lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process");
+            lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process or member");
             if (mode == Mode.CREATE) {
                 DurableFiles.createPrivateDirectories(wal);
                 DurableFiles.createPrivateDirectories(snap());
@@ -182,7 +182,8 @@ public final class DataDir implements AutoCloseable {
 
     private void lock(FileLocks holder, Path file, String problem) throws IOException {
         if (!holder.tryLock(file, mode == Mode.READ)) {
-            throw BootException.inUse(problem + " (" + file + " is locked)");
+            String holderHint = FileLocks.isLockedHere(file) ? ". This JVM holds the lock: close its member first" : "";
+            throw BootException.inUse(problem + " (" + file + " is locked)" + holderHint);
         }
     }
 

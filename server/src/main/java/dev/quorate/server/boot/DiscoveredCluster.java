@@ -3,6 +3,7 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.DiscoverySettings;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
@@ -10,7 +11,6 @@ import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 
 /** Replaces the initial members in a configuration by those that discovery finds. */
 final class DiscoveredCluster {
@@ -21,24 +21,24 @@ final class DiscoveredCluster {
      *
      * @throws BootException if the discovery fails
      */
-    static MemberConfig resolve(MemberConfig config) {
+    static MemberConfig resolve(MemberConfig config, Adapters adapters) {
         DiscoverySettings settings = config.cluster().discovery();
         if (settings.hasRegistry()) {
-            return join(config, settings);
+            return join(config, settings, adapters);
         }
         if (settings.domain().isEmpty()) {
             return config;
         }
         try {
-            String found =
-                    discovery().lookUp(settings, config.name(), config.peers().advertiseUrls());
+            String found = discovery(adapters)
+                    .lookUp(settings, config.name(), config.peers().advertiseUrls());
             return config.withCluster(cluster -> cluster.withInitialMembers(Optional.of(InitialCluster.parse(found))));
         } catch (IOException e) {
             throw new BootException("error setting up initial cluster: " + e.getMessage(), e);
         }
     }
 
-    private static MemberConfig join(MemberConfig config, DiscoverySettings settings) {
+    private static MemberConfig join(MemberConfig config, DiscoverySettings settings, Adapters adapters) {
         if (config.cluster().initialState() == ClusterConfig.State.EXISTING) {
             throw new BootException("discovery URL should not be set when joining existing initial cluster");
         }
@@ -48,7 +48,7 @@ final class DiscoveredCluster {
         InitialCluster found;
         try {
             long id = MemberIds.ofMember(urls, settings.clusterToken());
-            found = InitialCluster.parse(discovery().join(settings, id, self.toString()));
+            found = InitialCluster.parse(discovery(adapters).join(settings, id, self.toString()));
         } catch (IOException e) {
             throw new BootException("failed to join discovery cluster (" + e.getMessage() + ")", e);
         }
@@ -59,9 +59,8 @@ final class DiscoveredCluster {
                 cluster -> cluster.withInitialMembers(Optional.of(found)).withToken(settings.clusterToken()));
     }
 
-    private static ClusterDiscovery discovery() {
-        return ServiceLoader.load(ClusterDiscovery.class)
-                .findFirst()
+    private static ClusterDiscovery discovery(Adapters adapters) {
+        return adapters.first(ClusterDiscovery.class)
                 .orElseThrow(() ->
                         new BootException("no module on the class path can discover a cluster: add quorate-discovery"));
     }

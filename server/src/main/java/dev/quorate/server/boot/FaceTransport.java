@@ -3,6 +3,7 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.face.Face;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /** Runs a transport that implements the deprecated port {@link Face}. */
@@ -28,8 +28,7 @@ final class FaceTransport implements ApiTransport {
 
     /** Returns such transports on the class path. */
     static Stream<ApiTransport> load(Duration watchProgressInterval) {
-        return ServiceLoader.load(Face.class).stream()
-                .map(found -> new FaceTransport(found.get(), watchProgressInterval));
+        return Adapters.INSTALLED.all(Face.class).map(found -> new FaceTransport(found, watchProgressInterval));
     }
 
     @Override

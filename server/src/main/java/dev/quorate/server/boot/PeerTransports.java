@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 
 /** The peer transports on the class path. */
@@ -17,10 +17,9 @@ final class PeerTransports {
      * @return the provider; empty if the class path has no peer transport, which allows only a single-member cluster
      * @throws BootException if there are peer transports, but none with this name
      */
-    static Optional<PeerTransportProvider> named(String name) {
-        List<PeerTransportProvider> known = ServiceLoader.load(PeerTransportProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
+    static Optional<PeerTransportProvider> named(String name, Adapters adapters) {
+        List<PeerTransportProvider> known =
+                adapters.all(PeerTransportProvider.class).toList();
         Optional<PeerTransportProvider> found =
                 known.stream().filter(provider -> provider.name().equals(name)).findFirst();
         if (found.isEmpty() && !known.isEmpty()) {

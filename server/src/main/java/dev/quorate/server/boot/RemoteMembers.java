@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.ServerVersion;
@@ -15,11 +16,15 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.PeerHash;
+import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +52,8 @@ final class RemoteMembers {
     private final @Nullable PeerTls tls;
     private final PeerSockets sockets;
     private final long requestNanos;
+    private final Adapters adapters;
+    private final StartWaits waits;
 
     /**
      * Creates a client.
@@ -55,9 +62,18 @@ final class RemoteMembers {
      * @param tls certificates for {@code https} URLs; null for none
      * @param sockets options of the connections
      * @param requestNanos timeout for members that are known to run
+     * @param adapters have the discovery
+     * @param waits can end the queries
      */
     RemoteMembers(
-            @Nullable PeerTransportProvider provider, @Nullable PeerTls tls, PeerSockets sockets, long requestNanos) {
+            @Nullable PeerTransportProvider provider,
+            @Nullable PeerTls tls,
+            PeerSockets sockets,
+            long requestNanos,
+            Adapters adapters,
+            StartWaits waits) {
+        this.adapters = adapters;
+        this.waits = waits;
         this.provider = provider;
         this.tls = tls;
         this.sockets = sockets;
@@ -76,6 +92,29 @@ final class RemoteMembers {
                             + String.join(" ", member.clientUrls()) + "]}}")
                     .collect(Collectors.joining(
                             " ", "{ClusterID:" + Long.toHexString(clusterId) + " Members:[", "] RemovedMemberIDs:[]}"));
+        }
+    }
+
+    /** Returns the configuration with the initial members that discovery finds. */
+    MemberConfig discover(MemberConfig config) {
+        return waits.await(() -> DiscoveredCluster.resolve(config, adapters));
+    }
+
+    /** Like {@code join}, but an interrupt ends the wait and the call. */
+    private Answer await(CompletableFuture<Answer> call) {
+        try {
+            return waits.await(() -> {
+                try {
+                    return call.get();
+                } catch (ExecutionException e) {
+                    throw new CompletionException(e.getCause());
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new BootException("the start of the member was interrupted", e);
+                }
+            });
+        } finally {
+            call.cancel(false);
         }
     }
 
@@ -141,10 +180,9 @@ final class RemoteMembers {
         String problem = "no peer transport is on the class path";
         for (String url : transport == null ? List.<String>of() : member.peerUrls()) {
             try {
-                Answer answer = Objects.requireNonNull(transport)
+                Answer answer = await(Objects.requireNonNull(transport)
                         .ask(url, PeerCallNames.HASH_KV, HashRecord.encodeRequest(revision), tls, sockets, requestNanos)
-                        .toCompletableFuture()
-                        .join();
+                        .toCompletableFuture());
                 return answer.clusterId() == clusterId
                         ? PeerHash.decode(member.id(), member.peerUrls(), answer.body())
                         : PeerHash.failed(member.id(), member.peerUrls(), "cluster ID mismatch");
@@ -173,11 +211,10 @@ final class RemoteMembers {
             return Optional.empty();
         }
         try {
-            return Optional.of(transport
+            return Optional.of(await(transport
                     .ask(url, name, Bytes.EMPTY, tls, sockets, timeoutNanos)
                     .toCompletableFuture()
-                    .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
-                    .join());
+                    .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)));
         } catch (CompletionException e) {
             LOG.atInfo()
                     .addKeyValue("address", url)

@@ -4,17 +4,20 @@ package dev.quorate.server.boot;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.EtcdVersion;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.transport.MetricsEndpoint;
+import dev.quorate.api.url.MemberUrl;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.WalDamagedException;
@@ -35,6 +38,7 @@ import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.MonitoringConfig;
 import dev.quorate.server.config.SocketConfig;
+import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.PeerMetrics;
 import dev.quorate.server.node.RaftBootstrap;
@@ -42,6 +46,7 @@ import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.StartSteps;
+import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import java.io.IOException;
@@ -49,9 +54,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +83,7 @@ public final class RunningMember implements AutoCloseable {
     private final MemberConfig config;
     private final Clock clock = new SystemClock();
     private final Metrics metrics;
+    private final Adapters adapters;
     private final MemoryBudget memory;
     private final V2Data v2;
     private final StartSteps steps = new StartSteps(clock);
@@ -92,7 +97,8 @@ public final class RunningMember implements AutoCloseable {
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
 
-    private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data) {
+    private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters) {
+        this.adapters = adapters;
         this.v2 = new V2Data(config.storage(), discardV2Data);
         this.config = config;
         this.metrics = metrics;
@@ -152,15 +158,20 @@ public final class RunningMember implements AutoCloseable {
      * Waits until the member serves clients.
      *
      * @return this member
-     * @throws BootException if the member fails before; it is closed then
+     * @throws BootException if the member fails or the thread is interrupted before; the member is closed then
      */
     public RunningMember awaitReady() {
         try {
-            ready.join();
+            ready.get();
             return this;
-        } catch (CompletionException e) {
+        } catch (ExecutionException e) {
             close();
-            throw e.getCause() instanceof BootException reason ? reason : new BootException(FailureText.of(e), e);
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw cause instanceof BootException reason ? reason : new BootException(FailureText.of(cause), cause);
+        } catch (InterruptedException e) {
+            close();
+            Thread.currentThread().interrupt();
+            throw new BootException("the start of the member was interrupted", e);
         }
     }
 
@@ -173,7 +184,7 @@ public final class RunningMember implements AutoCloseable {
      * @throws BootException if the member cannot start; everything it had opened is closed again
      */
     public static RunningMember launch(MemberConfig config) {
-        return launch(config, ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE));
+        return launch(config, Adapters.INSTALLED.first(Metrics.class).orElse(Metrics.NONE));
     }
 
     /**
@@ -197,15 +208,22 @@ public final class RunningMember implements AutoCloseable {
      */
     @API(status = API.Status.INTERNAL)
     public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
+        return launch(config, metrics, discardV2Data, Adapters.INSTALLED, new StartWaits());
+    }
+
+    /** Starts a member with the adapters of an embedding program, which can end its waits for other machines. */
+    @API(status = API.Status.INTERNAL)
+    public static RunningMember launch(
+            MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, StartWaits waits) {
         try {
             ConfigRules.check(config);
         } catch (IllegalArgumentException e) {
             throw new BootException(FailureText.of(e), e);
         }
-        RunningMember running = new RunningMember(config, metrics, discardV2Data);
+        RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
         try {
             DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
-            running.boot();
+            running.boot(waits);
             return running;
         } catch (StorageException
                 | SnapshotException
@@ -214,7 +232,7 @@ public final class RunningMember implements AutoCloseable {
                 | IllegalArgumentException e) {
             running.close();
             throw new BootException(FailureText.of(e), e);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             running.close();
             throw e;
         }
@@ -223,14 +241,14 @@ public final class RunningMember implements AutoCloseable {
     private Optional<PeerTransportProvider> peerProvider() {
         return config.peers().listenUrls().isEmpty()
                 ? Optional.empty()
-                : PeerTransports.named(config.peers().transport());
+                : PeerTransports.named(config.peers().transport(), adapters);
     }
 
     private void reservePorts(Optional<PeerTransportProvider> provider) {
         if (provider.isPresent() && provider.get().listensOnSockets()) {
             peerPorts.reserve(config.peers().listenUrls());
         }
-        clients.reserve(config.clients());
+        clients.reserve(config.clients(), adapters);
         metricsPorts.reserve(config.clients().metricsUrls());
     }
 
@@ -245,7 +263,7 @@ public final class RunningMember implements AutoCloseable {
         if (writes) {
             reservePorts(provider);
         }
-        TlsSetup setup = new TlsSetup(config, clock);
+        TlsSetup setup = new TlsSetup(config, clock, adapters);
         Certificates certificates = new Certificates(setup.forClients(), setup.forMetrics(), setup.forPeers());
         if (!writes) {
             reservePorts(provider);
@@ -254,24 +272,21 @@ public final class RunningMember implements AutoCloseable {
     }
 
     /** Ports, certificates and keys come first, so that a wrong setting leaves no data and reaches no peer. */
-    private void boot() {
+    private void boot(StartWaits waits) {
         Optional<PeerTransportProvider> provider = peerProvider();
         Certificates certificates = loadCertificatesAndReservePorts(provider);
         PeerTls peerTls = certificates.peers();
         Threads threads = parts.own(new Threads(faults));
-        Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords());
+        Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords(), adapters);
         CredentialSetup.warnAboutTokens(config);
         steps.completed("load certificates and reserve ports");
-        RemoteMembers remote = new RemoteMembers(
-                provider.orElse(null),
-                peerTls,
-                peerSockets(),
-                TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis()));
-        StoredMember stored = StoredMember.open(config, v2, remote, memory, parts, clock, metrics);
+        long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis());
+        RemoteMembers remote =
+                new RemoteMembers(provider.orElse(null), peerTls, peerSockets(), requestNanos, adapters, waits);
+        StoredMember stored = openStorage(remote);
         steps.completed("open storage and read log");
         parts.own(threads); // again, to be closed before the storage that its tasks read
-        SnapshotFormat format =
-                ServiceLoader.load(SnapshotFormat.class).findFirst().orElse(null);
+        SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
         MemberAssembly.Ports ports = new MemberAssembly.Ports(
                 new Environment(
                         clock,
@@ -322,6 +337,13 @@ public final class RunningMember implements AutoCloseable {
         threads.start("quorate-boot", () -> serve(restored, stored.identity(), certificates.clients()));
     }
 
+    private StoredMember openStorage(RemoteMembers remote) {
+        StorageConfig storage = config.storage();
+        EngineContext context =
+                new EngineContext(storage.commits().withSync(!storage.unsafeNoSync()), clock, metrics, memory);
+        return StoredMember.open(config, v2, remote, StorageEngines.named(storage.engine(), adapters), context, parts);
+    }
+
     private @Nullable AuditLog openAuditLog(Threads threads) {
         String target = config.service().auth().auditLog();
         if (target.isEmpty()) {
@@ -346,8 +368,7 @@ public final class RunningMember implements AutoCloseable {
             return;
         }
         SocketFiles.removeStale(urls);
-        MetricsEndpoint endpoint = ServiceLoader.load(MetricsEndpoint.class)
-                .findFirst()
+        MetricsEndpoint endpoint = adapters.first(MetricsEndpoint.class)
                 .orElseThrow(() -> new BootException(
                         "no endpoint for metrics is on the class path: add quorate-transport-vertx-http"));
         metricsPorts.close();
@@ -446,7 +467,7 @@ public final class RunningMember implements AutoCloseable {
     /** Opens the client ports when the member has joined its cluster. Runs on a thread of its own. */
     private void serve(Member restored, ClusterBootstrap.Identity identity, @Nullable Tls tls) {
         try {
-            CompletableFuture<Object> joined = CompletableFuture.anyOf(restored.publish(), failure);
+            CompletableFuture<Object> joined = CompletableFuture.anyOf(restored.publish(), failure, ready);
             clients.prepare(restored.services(), listenerSettings(tls), metrics, faults, restored.stallDetector());
             joined.join();
             if (failure.isDone()) {
@@ -466,10 +487,21 @@ public final class RunningMember implements AutoCloseable {
             SocketFiles.removeStale(config.clients().httpSettings().urls());
             clients.listen();
             steps.completed("open client ports");
+            if (publishesPortZero()) {
+                CompletableFuture.anyOf(restored.publish(clients.urls()), ready).join();
+                clients.checkOpen();
+            }
             ready.complete(null);
         } catch (RuntimeException e) {
             ready.completeExceptionally(e);
         }
+    }
+
+    private boolean publishesPortZero() {
+        return config.clients().advertiseUrls().isEmpty()
+                && config.clients().listenUrls().stream()
+                        .map(MemberUrl::parse)
+                        .anyMatch(url -> !url.isUnix() && url.port() == 0);
     }
 
     private ListenerSettings listenerSettings(@Nullable Tls tls) {
@@ -564,6 +596,17 @@ public final class RunningMember implements AutoCloseable {
      */
     @Override
     public void close() {
+        boolean interrupted = Thread.interrupted(); // would cut short the waits for threads, and close files
+        try {
+            closeParts();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void closeParts() {
         synchronized (closing) {
             Member running = member;
             if (running != null) {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.server.config.MemberConfig;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
@@ -25,9 +25,13 @@ public final class StorageEngines {
      * @throws BootException if there is no engine with this name; the message lists the available ones
      */
     public static StorageEngineProvider named(String name) {
-        List<StorageEngineProvider> known = ServiceLoader.load(StorageEngineProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
+        return named(name, Adapters.INSTALLED);
+    }
+
+    /** Finds a storage engine by name, like {@link #named(String)}, among these adapters. */
+    public static StorageEngineProvider named(String name, Adapters adapters) {
+        List<StorageEngineProvider> known =
+                adapters.all(StorageEngineProvider.class).toList();
         return known.stream()
                 .filter(provider -> provider.name().equals(name))
                 .findFirst()

@@ -6,7 +6,6 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
@@ -61,11 +60,9 @@ record StoredMember(
             MemberConfig config,
             V2Data v2,
             RemoteMembers remote,
-            MemoryBudget memory,
-            OpenParts parts,
-            Clock clock,
-            Metrics metrics) {
-        StorageEngineProvider provider = StorageEngines.named(config.storage().engine());
+            StorageEngineProvider provider,
+            EngineContext context,
+            OpenParts parts) {
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
             DataDir.resumeReplacement(directory);
@@ -76,16 +73,13 @@ record StoredMember(
                     DataDir.holdsLog(config.storage()) ? null : ClusterBootstrap.of(config, remote);
             DataDir dataDir =
                     parts.own(DataDir.open(directory, config.storage().walDir().orElse(null)));
-            CommitSettings commits =
-                    config.storage().commits().withSync(!config.storage().unsafeNoSync());
-            StorageEngine engine = parts.own(provider.open(
-                    dataDir.store(provider.name()), Buckets.ALL, new EngineContext(commits, clock, metrics, memory)));
+            StorageEngine engine = parts.own(provider.open(dataDir.store(provider.name()), Buckets.ALL, context));
             v2.checkIfUnversioned(engine);
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
             WalContent content = Wal.read(
                             dataDir.wal(),
                             StoreReplacement.storedIndex(engine),
-                            logLimits(config, memory).catchUpBytesMax())
+                            logLimits(config, context.memory()).catchUpBytesMax())
                     .orElse(null);
             if (content == null && bootstrap == null) { // the WAL files are empty
                 bootstrap = ClusterBootstrap.of(config, remote);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
@@ -16,7 +17,6 @@ import dev.quorate.server.config.TlsConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -34,8 +34,10 @@ final class TlsSetup {
 
     private final MemberConfig config;
     private final Clock clock;
+    private final Adapters adapters;
 
-    TlsSetup(MemberConfig config, Clock clock) {
+    TlsSetup(MemberConfig config, Clock clock, Adapters adapters) {
+        this.adapters = adapters;
         this.config = config;
         this.clock = clock;
     }
@@ -126,9 +128,8 @@ final class TlsSetup {
         return MemberUrl.parse(url).isSecure();
     }
 
-    private static TlsProvider provider() {
-        return ServiceLoader.load(TlsProvider.class)
-                .findFirst()
+    private TlsProvider provider() {
+        return adapters.first(TlsProvider.class)
                 .orElseThrow(() -> new BootException("no TLS provider is on the class path: add quorate-security"));
     }
 
@@ -171,7 +172,7 @@ final class TlsSetup {
         }
     }
 
-    private static Tls load(TlsSettings settings, String side) {
+    private Tls load(TlsSettings settings, String side) {
         try {
             Tls tls = provider().load(settings);
             TlsFiles files = settings.files();

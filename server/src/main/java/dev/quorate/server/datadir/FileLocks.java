@@ -61,6 +61,13 @@ public final class FileLocks implements AutoCloseable {
         }
     }
 
+    /** Returns whether this JVM has locked a file. */
+    public static boolean isLockedHere(Path file) throws IOException {
+        synchronized (LOCKED) {
+            return Files.exists(file) && LOCKED.contains(identity(file));
+        }
+    }
+
     /** Returns a value that is equal for all paths of one file. */
     private static Object identity(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();

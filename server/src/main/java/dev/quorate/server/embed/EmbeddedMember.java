@@ -2,6 +2,8 @@
 package dev.quorate.server.embed;
 
 import dev.quorate.Quorate;
+import dev.quorate.QuorateBuilder;
+import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
@@ -14,7 +16,16 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.JvmMemory;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.security.CredentialProvider;
+import dev.quorate.api.security.TlsProvider;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.transport.ApiTransport;
+import dev.quorate.api.transport.MetricsEndpoint;
+import dev.quorate.guest.GuestServices;
+import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.RunningMember;
@@ -27,14 +38,16 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.config.text.MemberFlags;
 import dev.quorate.server.config.text.TextSettings;
+import dev.quorate.server.runtime.StartWaits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +67,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls return a {@link CompletableFuture} and do not block. A failed call completes with an
  * {@link dev.quorate.api.error.EtcdException}.
  *
+ * <p>Callbacks of futures, watch streams and observers run on the {@linkplain Builder#executor executor}, never on a
+ * thread of the member. They may block and call the member. Those of one stream run one at a time. Cancelling a future,
+ * or timing it out, cancels its call.
+ *
  * <p>Thread-safe. With a data directory, a write is durable when its future completes; {@linkplain #inMemory in memory}
  * all data is lost on {@link #close}.
  */
@@ -61,20 +78,30 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedMember implements AutoCloseable {
     private final RunningMember member;
     private final Quorate client;
-    private final CompletableFuture<Throwable> failure;
+    private final GuestServices guest;
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
-    private EmbeddedMember(RunningMember member) {
+    private EmbeddedMember(RunningMember member, @Nullable Executor executor) {
         this.member = member;
-        client = Quorate.builder(member.services()).open();
-        failure = member.failure().thenApplyAsync(cause -> cause, EmbeddedMember::runOnNewThread);
-        member.failure().thenRunAsync(member::close, EmbeddedMember::runOnNewThread);
+        QuorateBuilder direct = Quorate.builder(member.services());
+        client = (executor == null ? direct : direct.executor(executor)).open();
+        guest = new GuestServices(member.services(), executor, this::closeAfter);
+        // A thread of the member reports the failure, and closing waits for these threads.
+        member.failure().thenAccept(this::closeAfter);
     }
 
-    /** A failure is reported by a thread of the member, and {@link RunningMember#close} waits for these threads. */
-    private static void runOnNewThread(Runnable task) {
-        Thread thread = new Thread(task, "quorate-failure");
-        thread.setDaemon(true);
-        thread.start();
+    private void closeAfter(Throwable cause) {
+        MemberStart.runOnNewThread("quorate-failure", () -> {
+            guest.stop();
+            failure.complete(cause);
+            member.close();
+            client.close();
+        });
+    }
+
+    /** Returns a future that the executor completes. */
+    private <T> CompletableFuture<T> handOver(CompletableFuture<T> source) {
+        return source.isDone() ? source.copy() : source.whenCompleteAsync((value, cause) -> {}, guest.executor());
     }
 
     /**
@@ -187,7 +214,7 @@ public final class EmbeddedMember implements AutoCloseable {
      * @return the services
      */
     public Services services() {
-        return member.services();
+        return guest.services();
     }
 
     /** Returns the services without a change of threads. No code of the application may get their futures. */
@@ -222,7 +249,7 @@ public final class EmbeddedMember implements AutoCloseable {
      * @return fails with a {@link BootException} if the member fails or is closed before
      */
     public CompletableFuture<Void> ready() {
-        return member.ready();
+        return handOver(member.ready());
     }
 
     /**
@@ -235,12 +262,17 @@ public final class EmbeddedMember implements AutoCloseable {
      *     {@link #close}
      */
     public CompletionStage<Throwable> failure() {
-        return failure.copy();
+        return handOver(failure);
     }
 
-    /** Stops the member and waits until it has stopped. Pending calls fail. */
+    /**
+     * Stops the member and waits until it has stopped, but not for callbacks. Pending and later calls fail with
+     * {@link dev.quorate.api.error.EtcdError#STOPPED}; a pending write may have taken effect. Observers receive that
+     * error, and watchers are canceled with its text.
+     */
     @Override
     public void close() {
+        guest.stop();
         client.close();
         member.close();
     }
@@ -250,8 +282,18 @@ public final class EmbeddedMember implements AutoCloseable {
         /** Stands for no data directory. */
         private static final Path UNUSED = Path.of("in-memory.etcd");
 
+        private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+        private static final List<Class<?>> PORTS = List.of(
+                SnapshotFormat.class,
+                ApiTransport.class,
+                MetricsEndpoint.class,
+                TlsProvider.class,
+                CredentialProvider.class,
+                ClusterDiscovery.class);
+
         private MemberConfig config;
-        private @Nullable Metrics metrics;
+        private Adapters adapters = Adapters.INSTALLED;
+        private @Nullable Executor executor;
         private boolean discardV2Data;
         private boolean engineChosen;
 
@@ -336,6 +378,50 @@ public final class EmbeddedMember implements AutoCloseable {
             return configure(now -> now.withStorage(storage -> storage.withEngine(name)));
         }
 
+        /**
+         * Sets a storage engine that need not be on the class path, or that has settings of its own.
+         *
+         * @param provider opens the store; its name is recorded in the data directory
+         * @return this builder
+         */
+        public Builder storage(StorageEngineProvider provider) {
+            adapters = adapters.with(StorageEngineProvider.class, provider);
+            return storage(provider.name());
+        }
+
+        /**
+         * Sets an adapter in place of those on the class path. Unlike callbacks, adapters run on threads of the member.
+         *
+         * @param <T> type of the port
+         * @param port {@link SnapshotFormat}, {@link ApiTransport}, {@link MetricsEndpoint}, {@link TlsProvider},
+         *     {@link CredentialProvider} or {@link ClusterDiscovery}
+         * @param adapter its implementation
+         * @return this builder
+         * @throws IllegalArgumentException for another port
+         */
+        public <T> Builder adapter(Class<T> port, T adapter) {
+            if (!PORTS.contains(port)) {
+                throw new IllegalArgumentException(port.getName() + " is not one of "
+                        + PORTS.stream().map(Class::getSimpleName).toList()
+                        + "; for other adapters, use storage, peerTransport or metrics");
+            }
+            adapters = adapters.with(port, adapter);
+            return this;
+        }
+
+        /**
+         * Sets the executor of callbacks. By default they run on daemon threads, as many as there are callbacks that
+         * block. These threads also run what the executor rejects.
+         *
+         * @param callbacks must not run a task on the thread that submits it. Futures complete there too, so a callback
+         *     that waits for a call needs a second thread. The member does not shut it down
+         * @return this builder
+         */
+        public Builder executor(Executor callbacks) {
+            executor = callbacks;
+            return this;
+        }
+
         /** Opens one port for clients, like {@link #listen(String...)}. */
         public Builder listen(String clientUrl) {
             return listen(new String[] {clientUrl});
@@ -412,7 +498,7 @@ public final class EmbeddedMember implements AutoCloseable {
          * @return this builder
          */
         public Builder metrics(Metrics receiver) {
-            metrics = receiver;
+            adapters = adapters.with(Metrics.class, receiver);
             return this;
         }
 
@@ -479,34 +565,56 @@ public final class EmbeddedMember implements AutoCloseable {
         }
 
         /**
+         * Sets a peer transport that need not be on the class path, such as a network in memory for tests.
+         *
+         * @param provider opens the transport
+         * @return this builder
+         */
+        public Builder peerTransport(PeerTransportProvider provider) {
+            adapters = adapters.with(PeerTransportProvider.class, provider);
+            return peerTransport(provider.name());
+        }
+
+        /**
          * Starts the member and waits until it serves requests. In a cluster, this takes until a majority of the
          * members run; to start several members from one thread, {@link #launch} them.
          *
          * @return the running member; the caller closes it
-         * @throws BootException if the member cannot start
+         * @throws BootException if the member cannot start, or the thread is interrupted. The member is closed then,
+         *     and the thread keeps its interrupt status
          */
         public EmbeddedMember start() {
-            return new EmbeddedMember(run().awaitReady());
+            return start(UNLIMITED);
         }
 
         /**
-         * Starts the member without waiting for other members. Calls fail until it is {@linkplain EmbeddedMember#ready
+         * Starts the member like {@link #start()}, with a time limit.
+         *
+         * @param limit how long to wait. Reading the data directory and closing it again are never cut short
+         * @return the running member; the caller closes it
+         * @throws BootException also if the limit has passed; its cause is a
+         *     {@link java.util.concurrent.TimeoutException}
+         */
+        public EmbeddedMember start(Duration limit) {
+            Objects.requireNonNull(limit, "limit");
+            return new EmbeddedMember(new MemberStart(this::run).awaitReady(limit), executor);
+        }
+
+        /**
+         * Starts the member without waiting for a majority. Calls fail until it is {@linkplain EmbeddedMember#ready
          * ready}.
          *
          * @return the running member; the caller closes it
-         * @throws BootException if the member cannot start
+         * @throws BootException if the member cannot start, or the thread is interrupted
          */
         public EmbeddedMember launch() {
-            return new EmbeddedMember(run());
+            return new EmbeddedMember(new MemberStart(this::run).awaitLaunch(UNLIMITED), executor);
         }
 
-        private RunningMember run() {
-            Metrics receiver = metrics;
+        private RunningMember run(StartWaits waits) {
             MemberConfig complete = withGuestBudget(withOwnUrls(withStore()));
-            if (receiver == null) {
-                receiver = ServiceLoader.load(Metrics.class).findFirst().orElse(Metrics.NONE);
-            }
-            return RunningMember.launch(complete, receiver, discardV2Data);
+            Metrics metrics = adapters.first(Metrics.class).orElse(Metrics.NONE);
+            return RunningMember.launch(complete, metrics, discardV2Data, adapters, waits);
         }
 
         /** Completes the engine and the directory, and explains a contradiction in terms of this builder. */
@@ -521,7 +629,7 @@ public final class EmbeddedMember implements AutoCloseable {
             List<String> stored = DataDir.storedEngines(directory);
             if (stored.size() == 1
                     && !stored.contains(engine)
-                    && StorageEngines.named(engine).durable()) {
+                    && StorageEngines.named(engine, adapters).durable()) {
                 throw new BootException("data dir " + directory + " holds a store of " + stored.get(0) + ", not of "
                         + engine + ": select no engine, or run \"quoratectl storage convert --data-dir=" + directory
                         + " --to=" + engine + "\"");
@@ -531,7 +639,7 @@ public final class EmbeddedMember implements AutoCloseable {
 
         private MemberConfig withoutDirectory() {
             String engine = config.storage().engine();
-            if (StorageEngines.named(engine).durable()) {
+            if (StorageEngines.named(engine, adapters).durable()) {
                 throw new BootException("storage " + engine
                         + " needs a data directory: use EmbeddedMember.on(directory)" + " in place of inMemory()");
             }

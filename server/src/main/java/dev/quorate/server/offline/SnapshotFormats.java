@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import java.util.ServiceLoader;
 
 /** The snapshot format on the class path. */
 final class SnapshotFormats {
@@ -10,8 +10,8 @@ final class SnapshotFormats {
 
     /** Throws {@link IllegalArgumentException} if there is none. */
     static SnapshotFormat find() {
-        return ServiceLoader.load(SnapshotFormat.class)
-                .findFirst()
+        return Adapters.INSTALLED
+                .first(SnapshotFormat.class)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no snapshot format is on the class path: add quorate-storage-bbolt"));
     }

@@ -122,10 +122,11 @@ public final class PasswordPool {
         }
         submit(address, user, new Task<>(() -> isRight(attempt, password, hash), result));
         return result.whenComplete((right, failure) -> {
-            synchronized (lock) {
-                checks.remove(attempt);
-            }
-        });
+                    synchronized (lock) {
+                        checks.remove(attempt);
+                    }
+                })
+                .copy();
     }
 
     private boolean isTooCostly(Bytes user, Bytes hash) {

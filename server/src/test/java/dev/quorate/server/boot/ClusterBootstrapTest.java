@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,10 @@ class ClusterBootstrapTest {
     }
 
     private ClusterBootstrap found(MemberConfig config) {
-        return ClusterBootstrap.of(config, new RemoteMembers(peers, null, PeerSockets.DEFAULTS, 1_000_000_000L));
+        return ClusterBootstrap.of(
+                config,
+                new RemoteMembers(
+                        peers, null, PeerSockets.DEFAULTS, 1_000_000_000L, Adapters.INSTALLED, new StartWaits()));
     }
 
     private void refuses(MemberConfig config, String message) {

@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -41,7 +42,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -185,10 +185,9 @@ final class GrpcListeners implements ApiTransport.Running {
 
     @SuppressWarnings("deprecation") // also finds implementations of the deprecated port
     private HttpSide http(Services services, ListenerSettings settings, Metrics metrics, StallDetector stalls) {
-        HttpSide side = ServiceLoader.load(HttpEndpoint.class)
-                .findFirst()
-                .or(() -> ServiceLoader.load(dev.quorate.api.face.HttpBranch.class)
-                        .findFirst())
+        HttpSide side = Adapters.INSTALLED
+                .first(HttpEndpoint.class)
+                .or(() -> Adapters.INSTALLED.first(dev.quorate.api.face.HttpBranch.class))
                 .<HttpSide>map(endpoint -> new HttpRelay(
                         endpoint,
                         address -> {

@@ -61,6 +61,7 @@ public final class HttpPeerTransportProvider implements PeerTransportProvider {
                 answer.completeExceptionally(failure);
             }
         });
-        return answer.whenComplete((received, failure) -> network.close());
+        answer.whenComplete((received, failure) -> network.close());
+        return answer;
     }
 }

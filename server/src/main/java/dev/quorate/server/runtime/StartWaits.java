@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.runtime;
+
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The waits of a starting member for other machines, which another thread can end. The starting thread is interrupted
+ * only inside such a wait, because elsewhere an interrupt would close its files. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class StartWaits {
+    private @Nullable Thread waiting;
+    private boolean abandoned;
+
+    /**
+     * Runs a wait that an interrupt ends.
+     *
+     * @throws CancellationException if the start was abandoned before or meanwhile
+     */
+    public <T> T await(Supplier<T> wait) {
+        setWaiting(Thread.currentThread());
+        try {
+            return wait.get();
+        } finally {
+            setWaiting(null);
+        }
+    }
+
+    private synchronized void setWaiting(@Nullable Thread thread) {
+        waiting = abandoned ? null : thread;
+        if (abandoned) {
+            Thread.interrupted();
+            throw new CancellationException("the start was abandoned");
+        }
+    }
+
+    /** Ends the current wait and all later ones. */
+    public synchronized void abandon() {
+        abandoned = true;
+        if (waiting != null) {
+            waiting.interrupt();
+        }
+    }
+}
