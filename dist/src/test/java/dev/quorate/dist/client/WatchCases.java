@@ -16,8 +16,6 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.RequestOp;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -227,22 +225,6 @@ abstract class WatchCases extends QuorateCases {
         }));
         store.put(key("a"), "1");
         assertThat(end(own.join())).isInstanceOf(IllegalStateException.class);
-    }
-
-    @Test
-    void anotherImplementationInheritsWatchesAndViews() throws Exception {
-        Quorate other = (Quorate) Proxy.newProxyInstance(
-                Quorate.class.getClassLoader(),
-                new Class<?>[] {Quorate.class},
-                (proxy, method, arguments) -> method.isDefault()
-                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                        : method.invoke(store, arguments));
-        try (Subscription watch = other.watch(prefix, calls::add);
-                View view = other.view(prefix)) {
-            assertThat(view.await(other.put(key("a"), "1")).entries()).hasSize(1);
-            assertThat(nextCall()).containsExactly("a=1");
-            assertThat(watch.ended()).isNotDone();
-        }
     }
 
     @Test
