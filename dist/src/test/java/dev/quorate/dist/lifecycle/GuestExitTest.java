@@ -64,10 +64,10 @@ class GuestExitTest {
                     before,
                     List.of(EmbeddedMember.inMemory()
                             .listen("http://127.0.0.1:0")
-                            .start()));
-            use(before, List.of(EmbeddedMember.on(work.resolve("one")).launch()));
-            for (String transport : List.of("http", "grpc")) {
-                use(before, cluster(work.resolve(transport), transport));
+                            .start()), false);
+            use(before, List.of(EmbeddedMember.on(work.resolve("one")).launch()), false);
+            for (String transport : List.of("grpc", "http")) {
+                use(before, cluster(work.resolve(transport), transport), transport.equals("http"));
             }
             assertThatThrownBy(() -> EmbeddedMember.inMemory().listen(url).start())
                     .isInstanceOf(BootException.class);
@@ -98,11 +98,11 @@ class GuestExitTest {
         return cluster;
     }
 
-    private static void use(Set<Thread> before, List<EmbeddedMember> members) {
+    /** Programs rely on an open HTTP peer port to keep their JVM alive. */
+    private static void use(Set<Thread> before, List<EmbeddedMember> members, boolean keepsJvmAlive) {
         members.forEach(member -> member.ready().join());
-        assertThat(since(before))
-                .filteredOn(thread -> !thread.isDaemon() && !thread.getName().startsWith("globalEventExecutor"))
-                .isEmpty();
+        assertThat(since(before).stream().anyMatch(thread -> !thread.isDaemon() && !thread.getName().startsWith("globalEventExecutor")))
+                .isEqualTo(keepsJvmAlive);
         members.forEach(EmbeddedMember::close);
     }
 

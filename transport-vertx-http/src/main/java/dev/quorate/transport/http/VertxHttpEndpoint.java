@@ -104,7 +104,6 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         LocalTransport transport = new LocalTransport(memory);
         Vertx created = Vertx.builder()
                 .with(new VertxOptions()
-                        .setUseDaemonThread(true)
                         .setEventLoopPoolSize(1)
                         .setWorkerPoolSize(WORKERS)
                         .setInternalBlockingPoolSize(1)

@@ -44,7 +44,6 @@ public final class SocketTransport implements io.vertx.core.transport.Transport,
     public Vertx start(int handshakesMax) {
         return Vertx.builder()
                 .with(new VertxOptions()
-                        .setUseDaemonThread(true)
                         .setEventLoopPoolSize(1)
                         .setWorkerPoolSize(1)
                         .setInternalBlockingPoolSize(handshakesMax)
