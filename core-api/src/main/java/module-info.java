@@ -2,7 +2,7 @@
 /** The value types and ports of Quorate. */
 module dev.quorate.api {
     requires java.management;
-    requires org.slf4j;
+    requires static org.slf4j;
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 

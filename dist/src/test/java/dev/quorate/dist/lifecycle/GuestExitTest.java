@@ -64,7 +64,8 @@ class GuestExitTest {
                     before,
                     List.of(EmbeddedMember.inMemory()
                             .listen("http://127.0.0.1:0")
-                            .start()), false);
+                            .start()),
+                    false);
             use(before, List.of(EmbeddedMember.on(work.resolve("one")).launch()), false);
             for (String transport : List.of("grpc", "http")) {
                 use(before, cluster(work.resolve(transport), transport), transport.equals("http"));
@@ -101,7 +102,9 @@ class GuestExitTest {
     /** Programs rely on an open HTTP peer port to keep their JVM alive. */
     private static void use(Set<Thread> before, List<EmbeddedMember> members, boolean keepsJvmAlive) {
         members.forEach(member -> member.ready().join());
-        assertThat(since(before).stream().anyMatch(thread -> !thread.isDaemon() && !thread.getName().startsWith("globalEventExecutor")))
+        assertThat(since(before).stream()
+                        .anyMatch(thread ->
+                                !thread.isDaemon() && !thread.getName().startsWith("globalEventExecutor")))
                 .isEqualTo(keepsJvmAlive);
         members.forEach(EmbeddedMember::close);
     }
