@@ -6,15 +6,19 @@ import dev.quorate.recipe.Scheduler;
 import dev.quorate.spi.Store;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The store, threads and open recipes that all namespaces of one client share. Thread-safe. */
 final class Client {
+    private static final List<Consumer<Tracked>> STEPS =
+            List.of(Tracked::stopCode, Tracked::awaitCode, Tracked::release, Tracked::awaitRelease);
+
     final Store store;
     final GuestServices guest;
     final Executor executor;
@@ -22,8 +26,8 @@ final class Client {
     final long limitNanos;
     final Duration ttl;
 
-    private final Map<Runnable, Context> tracked = new LinkedHashMap<>(); // guarded by itself
-    private final AtomicBoolean released = new AtomicBoolean();
+    private final Map<Tracked, Context> tracked = new LinkedHashMap<>(); // guarded by itself, like the next field
+    private boolean released;
 
     Client(Store store, @Nullable Executor chosen, Scheduler scheduler, long limitNanos, Duration ttl) {
         this.store = store;
@@ -34,14 +38,14 @@ final class Client {
         this.ttl = ttl;
     }
 
-    void track(Runnable end, Context owner) {
+    void track(Tracked end, Context owner) {
         synchronized (tracked) {
             owner.requireOpen();
             tracked.put(end, owner);
         }
     }
 
-    void untrack(Runnable end) {
+    void untrack(Tracked end) {
         synchronized (tracked) {
             tracked.remove(end);
         }
@@ -49,18 +53,24 @@ final class Client {
 
     /** Ends what belongs to closed contexts, the latest first. Continues after a failure. */
     void close(boolean withStore) {
-        List<Runnable> ends = new ArrayList<>();
-        if (withStore && !released.getAndSet(true)) {
-            ends.add(store.closer());
-            ends.add(guest::stop);
+        List<Tracked> open = new ArrayList<>();
+        boolean last;
+        synchronized (tracked) { // of two closing threads, the one that ends the recipes also closes the store
+            tracked.entrySet().removeIf(each -> each.getValue().isClosed() && open.add(each.getKey()));
+            last = withStore && !released;
+            released |= last;
         }
-        synchronized (tracked) {
-            tracked.entrySet().removeIf(each -> each.getValue().isClosed() && ends.add(each.getKey()));
+        Collections.reverse(open);
+        List<Runnable> ends = new ArrayList<>();
+        STEPS.forEach(step -> open.forEach(each -> ends.add(() -> step.accept(each))));
+        if (last) {
+            ends.add(guest::stop);
+            ends.add(store.closer());
         }
         @Nullable RuntimeException first = null;
-        for (int i = ends.size() - 1; i >= 0; i--) {
+        for (Runnable end : ends) {
             try {
-                ends.get(i).run();
+                end.run();
             } catch (RuntimeException e) {
                 if (first == null) {
                     first = e;

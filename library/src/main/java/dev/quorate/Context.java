@@ -82,15 +82,15 @@ final class Context {
     }
 
     /**
-     * Has {@link #close} run an action, unless it is {@linkplain #untrack untracked} before. The action may block.
+     * Has {@link #close} end something, unless it is {@linkplain #untrack untracked} before.
      *
-     * @throws IllegalStateException if this context is closed; the action is not run then
+     * @throws IllegalStateException if this context is closed; nothing is tracked then
      */
-    void track(Runnable end) {
+    void track(Tracked end) {
         client.track(end, this);
     }
 
-    void untrack(Runnable end) {
+    void untrack(Tracked end) {
         client.untrack(end);
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A candidate that runs its task on a new thread for each term. Thread-safe. */
-final class Leadership implements Subscription {
+final class Leadership implements Subscription, Tracked {
     private final Tenure tenure;
     private final String name;
     private final LeaderTask task;
@@ -23,14 +23,15 @@ final class Leadership implements Subscription {
     private Leadership(Context context, String name, LeaderTask task) {
         this.name = name;
         this.task = task;
-        // The other half of the time is for the revocations.
-        tenure = new Tenure(context, () -> stopTask(context.closingNanosLeft() - context.client().limitNanos / 2));
+        tenure = new Tenure(context);
         ended = tenure.forUser(over);
     }
 
     static Subscription start(Context context, Bytes name, Bytes value, LeaderTask task) {
         Leadership leadership = new Leadership(context, name.toUtf8(), task);
         Tenure tenure = leadership.tenure;
+        context.track(leadership);
+        var unused = leadership.over.whenComplete((done, failure) -> context.untrack(leadership));
         tenure.begin();
         tenure.endWith(tenure.claims.lead(context.services(), name, value, leadership::begin), leadership.over);
         return leadership;
@@ -70,19 +71,33 @@ final class Leadership implements Subscription {
         return closing || tenure.context.isClosed();
     }
 
-    /** Lets the task return while the leadership still holds, so that the next leader does not overlap with it. */
-    private void stopTask(long waitNanos) {
+    /** Returns the latest term, unless its own task asks. */
+    private synchronized @Nullable Term termOfOtherThread() {
+        return term == null || term.thread.equals(Thread.currentThread()) ? null : term;
+    }
+
+    @Override
+    public void stopCode() {
         Term last;
-        boolean first;
         synchronized (this) {
-            first = !closing;
+            last = closing ? null : termOfOtherThread();
             closing = true;
-            last = term;
         }
-        if (last != null && !last.thread.equals(Thread.currentThread())) {
-            if (first) {
-                last.thread.interrupt();
-            }
+        if (last != null) {
+            last.thread.interrupt();
+        }
+    }
+
+    @Override
+    public void awaitCode() {
+        // The other half of the time is for the revocations.
+        awaitTask(tenure.context.closingNanosLeft() - tenure.context.client().limitNanos / 2);
+    }
+
+    /** Lets the task return while the leadership still holds, so that the next leader does not overlap with it. */
+    private void awaitTask(long waitNanos) {
+        Term last = termOfOtherThread();
+        if (last != null) {
             Tenure.await(last.returned, waitNanos);
         }
     }
@@ -95,7 +110,8 @@ final class Leadership implements Subscription {
     @Override
     public void close() {
         if (!over.isDone()) {
-            stopTask(tenure.context.client().limitNanos);
+            stopCode();
+            awaitTask(tenure.context.client().limitNanos);
             tenure.end();
         }
     }

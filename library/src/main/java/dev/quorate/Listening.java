@@ -18,13 +18,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's side of a watch or a view: calls the listener on the executor, and reports the end there. Thread-safe. */
-final class Listening implements Subscription {
+final class Listening implements Subscription, Tracked {
     /** Is never called, so that a view without a listener does not depend on a free thread of the executor. */
     static final Consumer<List<Change>> NO_LISTENER = changes -> {};
 
     private final Context context;
     private final Consumer<List<Change>> listener;
-    private final Runnable closer = this::close;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>(); // at once, on any thread
     private final CompletableFuture<Void> ended = new CompletableFuture<>(); // afterwards, on the executor
     private volatile @Nullable Thread caller;
@@ -32,7 +31,7 @@ final class Listening implements Subscription {
     Listening(Context context, Consumer<List<Change>> listener) {
         this.context = context;
         this.listener = Arguments.present(listener, "listener");
-        context.track(closer);
+        context.track(this);
     }
 
     /** Starts a watch, and returns when its watcher exists. */
@@ -134,7 +133,7 @@ final class Listening implements Subscription {
 
     private void end(@Nullable Throwable cause) {
         if (stopped.complete(null)) {
-            context.untrack(closer);
+            context.untrack(this);
             context.executor().execute(() -> {
                 if (cause == null) {
                     ended.complete(null);
@@ -148,6 +147,11 @@ final class Listening implements Subscription {
     @Override
     public CompletionStage<Void> ended() {
         return ended.minimalCompletionStage();
+    }
+
+    @Override
+    public void stopCode() {
+        close();
     }
 
     @Override

@@ -19,7 +19,7 @@ final class Locking {
 
     private Locking(Context context) {
         this.context = context;
-        tenure = new Tenure(context, () -> {});
+        tenure = new Tenure(context);
         startNanos = context.scheduler().nanos();
     }
 

@@ -297,7 +297,8 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Ends all subscriptions and waiters, gives up all holds and registrations, and then closes the connections, or
-     * stops the member if the URL has started it. Later calls throw {@link IllegalStateException}.
+     * stops the member if the URL has started it. Leader tasks are interrupted first, and get half of the time limit to
+     * return while all holds are still valid. Later calls throw {@link IllegalStateException}.
      */
     @Override
     void close();

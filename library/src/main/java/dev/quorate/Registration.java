@@ -25,7 +25,7 @@ final class Registration implements Subscription {
         if (Thread.currentThread().isInterrupted()) {
             throw Context.interrupted(new InterruptedException(), false);
         }
-        Tenure tenure = new Tenure(context, () -> {});
+        Tenure tenure = new Tenure(context);
         tenure.begin();
         StandingClaim claim = tenure.claims.register(context.services(), key, value);
         try {

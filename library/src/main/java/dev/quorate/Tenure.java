@@ -10,21 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The claims of one call of lock, lead or register. The close of their context ends them. Thread-safe. */
-final class Tenure {
+final class Tenure implements Tracked {
     final Context context;
     final Claims claims;
 
-    private final Runnable onClose = this::closeWithContext;
-    private final Runnable beforeClose;
-
-    /**
-     * Creates it; {@link #begin} must follow.
-     *
-     * @param beforeClose runs when the context is closed, while the claims still hold; may block
-     */
-    Tenure(Context context, Runnable beforeClose) {
+    /** Creates it; {@link #begin} must follow. */
+    Tenure(Context context) {
         this.context = context;
-        this.beforeClose = beforeClose;
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),
@@ -32,18 +24,23 @@ final class Tenure {
     }
 
     void begin() {
-        context.track(onClose);
+        context.track(this);
     }
 
-    private void closeWithContext() {
-        beforeClose.run();
+    @Override
+    public void release() {
+        end(0);
+    }
+
+    @Override
+    public void awaitRelease() {
         end(context.closingNanosLeft());
         claims.abandon();
     }
 
     /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
     void end(long waitNanos) {
-        CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(onClose));
+        CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
         await(revoked, waitNanos);
     }
 

@@ -244,6 +244,37 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
+    void aCloseInterruptsAllTasksAtOnceAndLeavesThemTheirLocks() throws Exception {
+        Quorate patient = another(builder -> builder.ttl(LONG_TTL).timeLimit(LONG_TTL));
+        CountDownLatch working = new CountDownLatch(2);
+        CountDownLatch interrupted = new CountDownLatch(2);
+        BlockingQueue<Boolean> held = new LinkedBlockingQueue<>();
+        for (String each : List.of("a", "b")) {
+            patient.lead(name + "/election-" + each, "", term -> {
+                try (Hold inner = patient.lock(name + "/lock-" + each)) {
+                    working.countDown();
+                    try {
+                        leadUntilInterrupted(term);
+                    } finally {
+                        held.add(inner.isHeld());
+                        interrupted.countDown();
+                        interrupted.await();
+                    }
+                }
+            });
+        }
+        working.await();
+        Future<Boolean> closed = inBackground(() -> {
+            patient.close();
+            return true;
+        });
+        assertThat(held.take()).isTrue();
+        assertThat(held.take()).isTrue();
+        closed.get();
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
     void aRegistrationReturnsUntilItIsClosed() {
         store.put(name, "stale");
         Subscription registration = client.register(name, "a");
