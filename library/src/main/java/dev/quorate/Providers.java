@@ -26,7 +26,8 @@ final class Providers {
         };
     }
 
-    static Function<StoreOptions, Store> opener(String url) {
+    static Function<StoreOptions, Store> opener(String written) {
+        String url = written.strip(); // a line break from a file would name another directory
         int colon = Math.max(0, url.indexOf(':'));
         String scheme = url.substring(0, colon).toLowerCase(Locale.ROOT);
         String artifact = ARTIFACTS.get(scheme);

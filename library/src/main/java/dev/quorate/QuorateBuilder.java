@@ -111,7 +111,8 @@ public final class QuorateBuilder {
 
     /**
      * Sets what runs listeners and completes futures; by default daemon threads, as many as are needed. It must not
-     * block or run a task on the calling thread. Closing the store does not shut it down.
+     * block or drop a task. Those threads take over a task that it rejects or runs on the calling thread. Closing the
+     * store does not shut it down.
      */
     public QuorateBuilder executor(Executor executor) {
         this.executor = Arguments.present(executor, "executor");

@@ -21,7 +21,6 @@ import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ public final class GuestServices {
 
     /** Wraps services whose owner receives each {@link Error} in a subscription, on a thread of the executor. */
     public GuestServices(Services direct, @Nullable Executor chosen, Consumer<Error> onError) {
-        Executor preferred = chosen == null ? ownThreads : chosen;
+        Executor preferred = chosen == null ? ownThreads : new ChosenExecutor(chosen, ownThreads);
         executor = task -> {
             Runnable guarded = () -> {
                 try {
@@ -70,11 +69,7 @@ public final class GuestServices {
                     }
                 }
             };
-            try {
-                preferred.execute(guarded);
-            } catch (RejectedExecutionException e) {
-                ownThreads.execute(guarded);
-            }
+            preferred.execute(guarded);
         };
         services = (Services) wrap(Services.class, direct);
     }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class QuorateUrlTest {
             mem:?election-timeout=soon                 | election-timeout
             mem:?storage=h2                            | use file:
             file:                                      | needs a directory
+            file:~/data                                | does not expand
             file:a?data-dir=b                          | is the path of the URL
             """)
     void explainsAWrongUrlWithoutItsSecrets(String url, String explanation) {
@@ -77,6 +79,23 @@ class QuorateUrlTest {
         }
         try (Quorate store = Quorate.open(directory.toUri().toString())) {
             assertThat(store.get("key").map(Entry::text)).hasValue("kept");
+        }
+    }
+
+    @Test
+    void ignoresWhiteSpaceAroundAUrl() {
+        Quorate.open("file:" + folder.resolve("data") + "\r\n").close();
+        assertThat(folder.resolve("data")).isNotEmptyDirectory();
+        assertThatCode(() -> Quorate.builder(" mem:")).doesNotThrowAnyException();
+    }
+
+    @Test
+    void keepsAListenerOffTheThreadsOfTheMemberWithADirectExecutor() {
+        try (Quorate store = Quorate.builder("mem:").executor(Runnable::run).open()) {
+            CompletableFuture<String> thread = new CompletableFuture<>();
+            store.watch("key", changes -> thread.complete(Thread.currentThread().getName()));
+            store.put("key", "value");
+            assertThat(Results.get(thread)).isEqualTo("quorate-callback");
         }
     }
 

@@ -24,6 +24,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -156,6 +158,22 @@ abstract class WatchCases extends QuorateCases {
             assertThat(seen.get()).isEqualTo("only1");
         } finally {
             executor.shutdown();
+        }
+    }
+
+    @Test
+    void aListenerGetsAThreadOfTheClientIfTheExecutorGivesItNone() throws Exception {
+        ExecutorService discarding = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new ThreadPoolExecutor.CallerRunsPolicy());
+        discarding.shutdown();
+        for (Executor executor : List.<Executor>of(Runnable::run, discarding)) {
+            CompletableFuture<String> thread = new CompletableFuture<>();
+            another(builder -> builder.executor(executor))
+                    .watch(
+                            prefix,
+                            changes -> thread.complete(Thread.currentThread().getName()));
+            store.put(key("a"), "1");
+            assertThat(thread.get()).isEqualTo("quorate-callback");
         }
     }
 

@@ -411,10 +411,10 @@ public final class EmbeddedMember implements AutoCloseable {
 
         /**
          * Sets the executor of callbacks. By default they run on daemon threads, as many as there are callbacks that
-         * block. These threads also run what the executor rejects.
+         * block. These threads also run what the executor rejects or runs directly.
          *
-         * @param callbacks must not run a task on the thread that submits it. Futures complete there too, so a callback
-         *     that waits for a call needs a second thread. The member does not shut it down
+         * @param callbacks must not block or drop a task. Futures complete there too, so a callback that waits for a
+         *     call needs a second thread. The member does not shut it down
          * @return this builder
          */
         public Builder executor(Executor callbacks) {

@@ -36,6 +36,9 @@ record EmbeddedUrl(@Nullable Path directory, Map<String, String> parameters) {
         String path = decode(written.replaceFirst("^//(localhost)?(?=/|$)", ""), "the path");
         if (path.isEmpty()) {
             throw new IllegalArgumentException("file: needs a directory, as in file:data or file:/var/lib/app");
+        } else if (written.matches("(?s)~([/\\\\].*)?")) {
+            throw new IllegalArgumentException(
+                    "file: does not expand \"~\"; write the home directory in full, or ./~ for a directory of that name");
         } else if (windows) {
             return path.replaceFirst("^/+(?=[A-Za-z]:)", "");
         } else if (path.matches("(?s)/*[A-Za-z]:[/\\\\].*")) {
