@@ -4,6 +4,7 @@ package dev.quorate.recipe;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -141,8 +142,8 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void failAtEnd(CompletableFuture<Void> future) {
-        var unused = ended.whenComplete((closed, cause) ->
-                future.completeExceptionally(cause == null ? EtcdError.WATCH_CANCELED.exception() : cause));
+        var unused = ended.whenComplete((closed, cause) -> future.completeExceptionally(
+                cause == null ? new EtcdException(StatusCode.CANCELED, "the view is closed") : cause));
     }
 
     private void list() {

@@ -256,6 +256,7 @@ abstract class WatchCases extends QuorateCases {
         assertThat(end(view)).isNull();
         assertThat(view.snapshot().entries()).hasSize(1);
         assertThatThrownBy(() -> view.await(Long.MAX_VALUE))
+                .hasMessage("the view is closed")
                 .isInstanceOfSatisfying(
                         QuorateException.class, e -> assertThat(e.code()).isEqualTo(StatusCode.CANCELED));
         assertThatThrownBy(() -> client.view(prefix)).isInstanceOf(IllegalStateException.class);
