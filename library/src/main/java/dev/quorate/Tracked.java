@@ -2,19 +2,19 @@
 package dev.quorate;
 
 /**
- * What ends with its {@link Context}. A close takes each step for all of them before the next step. So none waits for
- * another one, and a leader task keeps the locks that it has taken until it has returned.
+ * Work that ends with its {@link Context}. A close takes each step for all of them before the next step. So none waits
+ * for another one, and a leader task keeps the locks that it has taken until it has returned.
  */
 interface Tracked {
-    /** Tells the code of the user to stop. Does not block. */
+    /** Signals the code of the user to stop. Does not block. */
     default void stopCode() {}
 
     /** Waits for that code. */
     default void awaitCode() {}
 
-    /** Begins to give up what is held in the store. Does not block. */
+    /** Starts the revocation of all leases. Does not block. */
     default void release() {}
 
-    /** Waits until that is given up. */
+    /** Waits for that revocation. */
     default void awaitRelease() {}
 }
