@@ -287,6 +287,10 @@ public final class RunningMember implements AutoCloseable {
         steps.completed("open storage and read log");
         parts.own(threads); // again, to be closed before the storage that its tasks read
         SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
+        if (format == null && provider.isPresent()) {
+            LOG.warn("this member cannot send or receive a snapshot, which a new or lagging member needs:"
+                    + " add quorate-storage-bbolt");
+        }
         MemberAssembly.Ports ports = new MemberAssembly.Ports(
                 new Environment(
                         clock,
