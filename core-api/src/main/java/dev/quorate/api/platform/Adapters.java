@@ -3,6 +3,7 @@ package dev.quorate.api.platform;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -13,12 +14,16 @@ import org.apiguardian.api.API;
 /**
  * The implementations of ports. An object that a program has passed comes first, then those of the thread's context
  * class loader, then those of the loader of the port. The last step serves threads of the JDK's pools, whose loader
- * does not see into an executable jar. Immutable.
+ * does not see into an executable jar. A copy in {@code quorate-shaded} replaces its original, whatever the order of
+ * the class path, because only the copies fit each other. Immutable.
  */
 @API(status = API.Status.INTERNAL)
 public final class Adapters {
     /** Only the adapters on the class path or module path. */
     public static final Adapters INSTALLED = new Adapters(Map.of());
+
+    private static final String PLAIN = "dev.quorate.";
+    private static final String SHADED = "dev.quorate.shaded.";
 
     private final Map<Class<?>, Object> passed;
 
@@ -46,12 +51,27 @@ public final class Adapters {
     /** Returns the adapters of a port, in the order of preference. Each is created when the stream reaches it. */
     public <T> Stream<T> all(Class<T> port) {
         Adapters.class.getModule().addUses(port);
-        Set<Class<?>> seen = new HashSet<>();
+        Set<String> seen = new HashSet<>();
         Stream<T> installed = loaders(port)
-                .flatMap(loader -> ServiceLoader.load(port, loader).stream())
-                .filter(provider -> seen.add(provider.type()))
+                .flatMap(loader -> preferShaded(ServiceLoader.load(port, loader)))
+                .filter(provider -> seen.add(original(provider)))
                 .map(ServiceLoader.Provider::get);
         return Stream.concat(passed(port).stream(), installed);
+    }
+
+    /** The copies take the places of their originals, so that the adapters of an application keep theirs. */
+    private static <T> Stream<ServiceLoader.Provider<T>> preferShaded(ServiceLoader<T> loader) {
+        Map<String, ServiceLoader.Provider<T>> byOriginal = new LinkedHashMap<>();
+        loader.stream()
+                .forEach(provider -> byOriginal.merge(
+                        original(provider),
+                        provider,
+                        (earlier, later) -> later.type().getName().startsWith(SHADED) ? later : earlier));
+        return byOriginal.values().stream();
+    }
+
+    private static String original(ServiceLoader.Provider<?> provider) {
+        return provider.type().getName().replace(SHADED, PLAIN);
     }
 
     private static Stream<ClassLoader> loaders(Class<?> port) {

@@ -1,0 +1,136 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>quorate-shaded</artifactId>
+  <name>Quorate shaded</name>
+  <description>A member with all its ports, and with private copies of gRPC, Netty, protobuf and Vert.x.</description>
+
+  <properties>
+    <module.name>dev.quorate.shaded</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-keys-v2</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-peer</artifactId><scope>runtime</scope></dependency>
+    <!-- Copied into the jar. Optional, so that no dependent gets them, in this build too. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId><scope>runtime</scope><optional>true</optional></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><scope>runtime</scope><optional>true</optional></dependency>
+  </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>${project.basedir}/../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><forceCreation>true</forceCreation></configuration> <!-- or a second build would shade the shaded jar -->
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>declared</id>
+            <configuration><skip>true</skip></configuration> <!-- the dependencies serve the copied classes and the application -->
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>relocate</id><goals><goal>shade</goal></goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>dev.quorate:quorate-transport-grpc</include>
+                  <include>dev.quorate:quorate-transport-vertx-http</include>
+                  <include>dev.quorate:quorate-wire</include>
+                  <include>com.fasterxml.jackson.core:*</include>
+                  <include>com.google.api.grpc:*</include>
+                  <include>com.google.code.gson:*</include>
+                  <include>com.google.guava:*</include>
+                  <include>com.google.protobuf:*</include>
+                  <include>io.grpc:*</include>
+                  <include>io.netty:*</include>
+                  <include>io.perfmark:*</include>
+                  <include>io.prometheus:*</include>
+                  <include>io.vertx:*</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <!-- These describe the original jars, and would mislead the application's own copies and tools. -->
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
+                    <exclude>**/*.proto</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
+                  <includes><include>com/google/rpc/*</include></includes> <!-- the part that gRPC uses -->
+                </filter>
+              </filters>
+              <relocations>
+                <relocation><pattern>dev.quorate.transport.grpc</pattern><shadedPattern>dev.quorate.shaded.transport.grpc</shadedPattern></relocation>
+                <relocation><pattern>dev.quorate.transport.http</pattern><shadedPattern>dev.quorate.shaded.transport.http</shadedPattern></relocation>
+                <relocation><pattern>dev.quorate.wire</pattern><shadedPattern>dev.quorate.shaded.wire</shadedPattern></relocation>
+                <relocation><pattern>com.fasterxml</pattern><shadedPattern>dev.quorate.shaded.com.fasterxml</shadedPattern></relocation>
+                <relocation><pattern>com.google</pattern><shadedPattern>dev.quorate.shaded.com.google</shadedPattern></relocation>
+                <relocation><pattern>io.grpc</pattern><shadedPattern>dev.quorate.shaded.io.grpc</shadedPattern></relocation>
+                <relocation><pattern>io.netty</pattern><shadedPattern>dev.quorate.shaded.io.netty</shadedPattern></relocation>
+                <relocation><pattern>io.perfmark</pattern><shadedPattern>dev.quorate.shaded.io.perfmark</shadedPattern></relocation>
+                <relocation><pattern>io.prometheus</pattern><shadedPattern>dev.quorate.shaded.io.prometheus</shadedPattern></relocation>
+                <relocation><pattern>io.vertx</pattern><shadedPattern>dev.quorate.shaded.io.vertx</shadedPattern></relocation>
+                <relocation><pattern>META-INF/vertx/</pattern><shadedPattern>META-INF/quorate-shaded/vertx/</shadedPattern></relocation>
+                <!-- Netty derives the name of a native library from the prefix of its package. -->
+                <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libdev_quorate_shaded_netty</shadedPattern></relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer"><resource>META-INF/NOTICE</resource></transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- javadoc refuses a module without classes of its own. -->
+      <id>release</id>
+      <properties><maven.javadoc.skip>true</maven.javadoc.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id><goals><goal>jar</goal></goals>
+                <configuration><classifier>javadoc</classifier><classesDirectory>src/main/javadoc</classesDirectory></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
