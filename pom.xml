@@ -40,6 +40,7 @@
     <module>discovery</module>
     <module>proxy</module>
     <module>integrations/shaded</module>
+    <module>integrations/junit</module>
     <module>bom</module>
   </modules>
 
@@ -142,6 +143,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>

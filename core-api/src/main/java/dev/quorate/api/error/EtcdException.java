@@ -71,7 +71,6 @@ public final class EtcdException extends RuntimeException {
     }
 
     /** Returns the same failure for a request that is known not to have been processed. */
-    @API(status = API.Status.INTERNAL)
     public EtcdException unprocessed() {
         return new EtcdException(code, getMessage(), true);
     }
