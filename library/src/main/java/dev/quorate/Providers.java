@@ -22,6 +22,7 @@ final class Providers {
     static Function<StoreOptions, Store> opener(Services services) {
         return options -> {
             options.requireEmbedded();
+            options.requireNoOwnMember();
             return Store.embedded(services, () -> {});
         };
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
@@ -36,6 +37,7 @@ public final class QuorateBuilder {
     private long limitNanos = TimeUnit.SECONDS.toNanos(10);
     private Duration ttl = Duration.ofSeconds(10);
     private @Nullable Executor executor;
+    private @Nullable Metrics metrics;
 
     QuorateBuilder(Function<StoreOptions, Store> opener) {
         this.opener = opener;
@@ -119,6 +121,12 @@ public final class QuorateBuilder {
         return this;
     }
 
+    /** Sends the measurements of a {@code mem:} or {@code file:} member to a receiver, besides its own metrics page. */
+    public QuorateBuilder metrics(Metrics receiver) {
+        metrics = Arguments.present(receiver, "metrics");
+        return this;
+    }
+
     /**
      * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
      *
@@ -128,7 +136,7 @@ public final class QuorateBuilder {
     public Quorate open() {
         Scheduler scheduler = Scheduler.create();
         StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
-        Store store = opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler));
+        Store store = opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
         return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spi;
 
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.recipe.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param tls certificates
  * @param timeLimit limit of a call
  * @param scheduler clock and timer of the client
+ * @param metrics a further receiver of the measurements of the member that the URL starts
  */
 @API(status = API.Status.INTERNAL)
-public record StoreOptions(String user, String password, Tls tls, Duration timeLimit, Scheduler scheduler) {
+public record StoreOptions(String user, String password, Tls tls, Duration timeLimit, Scheduler scheduler, @Nullable Metrics metrics) {
     /**
      * Refuses the options that only a connection has.
      *
@@ -32,6 +34,17 @@ public record StoreOptions(String user, String password, Tls tls, Duration timeL
         } else if (tls.isSet()) {
             throw new IllegalArgumentException("TLS options have no effect on an embedded store;"
                     + " its ports are configured by parameters such as cert-file");
+        }
+    }
+
+    /**
+     * Refuses the options of a member that the URL starts.
+     *
+     * @throws IllegalArgumentException if one is set
+     */
+    public void requireNoOwnMember() {
+        if (metrics != null) {
+            throw new IllegalArgumentException("metrics have an effect only on mem: and file:, which start a member");
         }
     }
 

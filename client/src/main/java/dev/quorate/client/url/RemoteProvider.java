@@ -27,6 +27,7 @@ public final class RemoteProvider implements StoreProvider {
 
     @Override
     public Store open(String url, StoreOptions options) {
+        options.requireNoOwnMember();
         List<String> endpoints = endpoints(url);
         boolean tls = endpoints.get(0).startsWith("https:");
         if (!tls && options.tls().isSet()) {

@@ -78,6 +78,16 @@ public interface Metrics {
     }
 
     /**
+     * Returns a registry that records each value in this one and in another.
+     *
+     * @param other the second receiver
+     * @return a registry that a member can show on its metrics page, if it can show this one
+     */
+    default Metrics and(Metrics other) {
+        return new BothMetrics(this, other);
+    }
+
+    /**
      * Returns the bucket bounds {@code start * factor^n}.
      *
      * @param start first bound

@@ -2,6 +2,8 @@
 package dev.quorate.server.embed;
 
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
@@ -41,6 +43,10 @@ public final class EmbeddedProvider implements StoreProvider {
             builder.configure(config -> config.withStorage(storage -> storage.withDataDir(directory)));
         } else if (given.contains("data-dir") || given.contains("storage")) {
             throw new IllegalArgumentException("storage and data-dir have no effect on mem:; use file:DIRECTORY");
+        }
+        Metrics further = options.metrics();
+        if (further != null) {
+            builder.metrics(Adapters.INSTALLED.first(Metrics.class).map(own -> own.and(further)).orElse(further));
         }
         EmbeddedMember member = builder.settings(flags).start();
         Services direct = member.directServices();

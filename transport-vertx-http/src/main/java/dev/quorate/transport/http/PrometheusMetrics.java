@@ -9,29 +9,43 @@ import org.apiguardian.api.API;
 /** Metrics in the text format of Prometheus, with exactly the names of their registration. Thread-safe. */
 @API(status = API.Status.EXPERIMENTAL)
 public final class PrometheusMetrics implements Metrics {
-    private final Registry registry = new Registry();
+    private final Registry registry;
+    private final Metrics receiver;
 
     /** Creates a registry with the metrics of the process. */
-    public PrometheusMetrics() {}
+    public PrometheusMetrics() {
+        registry = new Registry();
+        receiver = registry;
+    }
+
+    private PrometheusMetrics(Registry registry, Metrics receiver) {
+        this.registry = registry;
+        this.receiver = receiver;
+    }
+
+    @Override
+    public Metrics and(Metrics other) {
+        return new PrometheusMetrics(registry, receiver.and(other));
+    }
 
     @Override
     public Counter counter(String name, String help, String... labels) {
-        return registry.counter(name, help, labels);
+        return receiver.counter(name, help, labels);
     }
 
     @Override
     public void gauge(String name, String help, DoubleSupplier value, String... labels) {
-        registry.gauge(name, help, value, labels);
+        receiver.gauge(name, help, value, labels);
     }
 
     @Override
     public Histogram histogram(String name, String help, double[] buckets, String... labels) {
-        return registry.histogram(name, help, buckets, labels);
+        return receiver.histogram(name, help, buckets, labels);
     }
 
     @Override
     public void beforeFirstRead(Runnable registration) {
-        registry.beforeFirstRead(registration);
+        receiver.beforeFirstRead(registration);
     }
 
     /**

@@ -17,6 +17,19 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void staysReadableWithASecondReceiver() {
+        PrometheusMetrics second = new PrometheusMetrics();
+        PrometheusMetrics both = (PrometheusMetrics) metrics.and(second);
+        both.counter("puts_total", "Puts.").add(2);
+        both.gauge("keys", "Keys.", () -> 3);
+        both.histogram("sizes", "Sizes.", new double[] {8}).observe(4);
+        both.beforeFirstRead(() -> both.counter("registrations_total", "Runs.").add(1));
+        for (PrometheusMetrics each : new PrometheusMetrics[] {second, both}) {
+            assertThat(each.text().lines()).contains("puts_total 2", "keys 3", "sizes_sum 4", "registrations_total 1");
+        }
+    }
+
+    @Test
     void keepsRegisteredNames() {
         metrics.gauge("etcd_server_proposals_applied_total", "A gauge that looks like a counter.", () -> 4);
         metrics.counter("etcd_server_health_success", "A counter that looks like a gauge.")
