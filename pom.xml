@@ -41,6 +41,7 @@
     <module>proxy</module>
     <module>integrations/shaded</module>
     <module>integrations/junit</module>
+    <module>integrations/spring-boot-starter</module>
     <module>bom</module>
   </modules>
 
@@ -74,6 +75,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.5.21</logback.version>
+    <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
@@ -82,6 +84,9 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-integration.version>6.5.10</spring-integration.version>
     <vertx.version>5.2.0</vertx.version>
 
     <!-- Checks of doclint. The check "missing" runs only on newer JDKs, because JDK 17 requires @param tags on compact constructors too.

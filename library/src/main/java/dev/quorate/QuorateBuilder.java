@@ -136,7 +136,8 @@ public final class QuorateBuilder {
     public Quorate open() {
         Scheduler scheduler = Scheduler.create();
         StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
-        Store store = opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
+        Store store =
+                opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
         return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

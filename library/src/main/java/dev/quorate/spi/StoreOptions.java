@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param metrics a further receiver of the measurements of the member that the URL starts
  */
 @API(status = API.Status.INTERNAL)
-public record StoreOptions(String user, String password, Tls tls, Duration timeLimit, Scheduler scheduler, @Nullable Metrics metrics) {
+public record StoreOptions(
+        String user,
+        String password,
+        Tls tls,
+        Duration timeLimit,
+        Scheduler scheduler,
+        @Nullable Metrics metrics) {
     /**
      * Refuses the options that only a connection has.
      *

@@ -2,8 +2,8 @@
 package dev.quorate.server.embed;
 
 import dev.quorate.api.inbound.Services;
-import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
@@ -46,7 +46,10 @@ public final class EmbeddedProvider implements StoreProvider {
         }
         Metrics further = options.metrics();
         if (further != null) {
-            builder.metrics(Adapters.INSTALLED.first(Metrics.class).map(own -> own.and(further)).orElse(further));
+            builder.metrics(Adapters.INSTALLED
+                    .first(Metrics.class)
+                    .map(own -> own.and(further))
+                    .orElse(further));
         }
         EmbeddedMember member = builder.settings(flags).start();
         Services direct = member.directServices();

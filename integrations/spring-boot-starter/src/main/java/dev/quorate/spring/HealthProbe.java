@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import dev.quorate.Quorate;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.RangeRequest;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Checks a store with a linearizable read, which needs a leader and a majority. */
+final class HealthProbe {
+    private static final long LIMIT_SECONDS = 2;
+    private static final RangeRequest READ = RangeRequest.of(Bytes.utf8("health"));
+
+    private HealthProbe() {}
+
+    /** Returns why the store is not healthy, if so. */
+    static Optional<String> problem(Quorate store) {
+        try {
+            Future<?> read = store.services().kv().range(READ);
+            try {
+                read.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            } finally {
+                read.cancel(false);
+            }
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            // The user need not be allowed to read the key. The store checks that after it has heard the leader.
+            return e.getCause() instanceof EtcdException refusal && refusal.is(EtcdError.PERMISSION_DENIED)
+                    ? Optional.empty()
+                    : Optional.of(EtcdException.causeOf(e).toString());
+        } catch (TimeoutException e) {
+            return Optional.of("no answer in " + LIMIT_SECONDS + " s: the store has no leader, or cannot be reached");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the check was interrupted");
+        } catch (IllegalStateException closed) {
+            return Optional.of(closed.toString());
+        }
+    }
+}

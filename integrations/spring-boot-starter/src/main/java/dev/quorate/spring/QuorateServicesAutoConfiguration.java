@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import dev.quorate.Quorate;
+import org.apiguardian.api.API;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Adds a health indicator and a lock registry to the bean {@link Quorate}, also to one of the application. */
+@API(status = API.Status.INTERNAL)
+@AutoConfiguration(after = QuorateAutoConfiguration.class)
+@ConditionalOnSingleCandidate(Quorate.class)
+@EnableConfigurationProperties(QuorateProperties.class)
+public final class QuorateServicesAutoConfiguration {
+    /** Boot's own condition for this has a different package in each version. */
+    private static final String HEALTH_ENABLED =
+            "${management.health.quorate.enabled:${management.health.defaults.enabled:true}}";
+
+    QuorateServicesAutoConfiguration() {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")
+    static class WithIntegration {
+        @Bean
+        @ConditionalOnMissingBean
+        LockRegistry quorateLockRegistry(Quorate store, QuorateProperties properties) {
+            return new QuorateLockRegistry(store, properties.lockPrefix());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnExpression(HEALTH_ENABLED)
+    static class WithHealthOfBoot3 {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
+            return () -> HealthProbe.problem(store)
+                    .map(problem -> org.springframework.boot.actuate.health.Health.down()
+                            .withDetail("error", problem))
+                    .orElseGet(org.springframework.boot.actuate.health.Health::up)
+                    .build();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    @ConditionalOnExpression(HEALTH_ENABLED)
+    static class WithHealthOfBoot4 {
+        @Bean
+        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
+            return () -> HealthProbe.problem(store)
+                    .map(problem -> org.springframework.boot.health.contributor.Health.down()
+                            .withDetail("error", problem))
+                    .orElseGet(org.springframework.boot.health.contributor.Health::up)
+                    .build();
+        }
+    }
+}
