@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client.grpc;
 
+import java.util.concurrent.atomic.AtomicReference;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -53,6 +54,11 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     private volatile boolean headersSent;
     private volatile boolean answered;
     private boolean responded; // confined to the listener's methods
+
+    /** Deliveries in progress, and one for the open call. The listener gets the end when none is left. */
+    private final AtomicInteger deliveries = new AtomicInteger(1);
+
+    private final AtomicReference<@Nullable Runnable> ending = new AtomicReference<>();
 
     GrpcCall(Method<?, ?> method, CallOptions options, int sendBytesMax, Channel.Listener listener) {
         this.method = method;
@@ -127,7 +133,33 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         step(started -> {
             ownFailure = failure;
             started.cancel(failure.getMessage(), null);
+            if (hasStream) { // grpc-java never ends a call with unread responses whose connection is gone
+                finish(failure, false);
+            }
         });
+    }
+
+    private void finish(@Nullable EtcdException failure, boolean unprocessed) {
+        if (ending.compareAndSet(null, () -> listener.onEnd(failure, unprocessed))) {
+            Objects.requireNonNull(connection).remove(this);
+            delivered();
+        }
+    }
+
+    private void deliver(Runnable delivery) {
+        if (deliveries.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0) {
+            try {
+                delivery.run();
+            } finally {
+                delivered();
+            }
+        }
+    }
+
+    private void delivered() {
+        if (deliveries.decrementAndGet() == 0) {
+            Objects.requireNonNull(ending.get()).run();
+        }
     }
 
     /** Uses the call, which is not thread-safe. A lock could deadlock, since gRPC may call the listener meanwhile. */
@@ -160,7 +192,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
             end(new EtcdException(StatusCode.INTERNAL, "the server has sent more than one response"));
         } else if (ownFailure == null) {
             responded = true;
-            listener.onResponse(response);
+            deliver(() -> listener.onResponse(response));
         }
     }
 
@@ -174,8 +206,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         if (failure == null && !status.isOk()) {
             failure = refused ? new EtcdException(StatusCode.UNAVAILABLE, text) : failureOf(status);
         }
-        Objects.requireNonNull(connection).remove(this);
-        listener.onEnd(failure, refused || !hasStream);
+        finish(failure, refused || !hasStream);
     }
 
     private EtcdException failureOf(Status status) {
@@ -211,7 +242,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     /** Counts the only response of a call while it arrives, and fails the call when the account has no room. */
     private void arrived(long bytes) {
         if (!isUnary()) {
-            listener.onArriving(bytes);
+            deliver(() -> listener.onArriving(bytes));
         } else if (!options.memory().tryUse(bytes)) {
             end(
                     method.idempotent()

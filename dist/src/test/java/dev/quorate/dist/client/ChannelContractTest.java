@@ -370,4 +370,19 @@ class ChannelContractTest {
         channel.close();
         calls.get(1).endsWith(StatusCode.CANCELED);
     }
+
+    @Test
+    void endsACanceledCallWithUnreadResponsesAfterItsConnectionIsGone() {
+        RecordedCall call = watch();
+        ScriptedServer.Stream stream = received();
+        stream.send(RESPONSE);
+        stream.answer(RESPONSE);
+        servesACall();
+        stream.connection.close();
+        Conditions.await("the loss of the connection", () -> !channel.isConnected());
+
+        call.call.cancel();
+
+        call.endsWith(StatusCode.CANCELED);
+    }
 }
