@@ -619,22 +619,10 @@ public final class EmbeddedMember implements AutoCloseable {
 
         /** Completes the engine and the directory, and explains a contradiction in terms of this builder. */
         private MemberConfig withStore() {
-            String engine = config.storage().engine();
-            Path directory = config.storage().dataDir();
             if (!engineChosen) {
                 return StorageEngines.detect(config);
-            } else if (directory.equals(UNUSED)) {
-                return withoutDirectory();
             }
-            List<String> stored = DataDir.storedEngines(directory);
-            if (stored.size() == 1
-                    && !stored.contains(engine)
-                    && StorageEngines.named(engine, adapters).durable()) {
-                throw new BootException("data dir " + directory + " holds a store of " + stored.get(0) + ", not of "
-                        + engine + ": select no engine, or run \"quoratectl storage convert --data-dir=" + directory
-                        + " --to=" + engine + "\"");
-            }
-            return config;
+            return config.storage().dataDir().equals(UNUSED) ? withoutDirectory() : config;
         }
 
         private MemberConfig withoutDirectory() {
