@@ -311,7 +311,8 @@ public final class DataDir implements AutoCloseable {
         }
         if (!stored.isEmpty() && !stored.contains(engine)) {
             throw new BootException("data dir " + data + " holds a store of " + stored.get(0) + ", not of " + engine
-                    + ": start with --storage=" + stored.get(0) + " (in a program: select no engine), or run " + convert + engine + "\"");
+                    + ": start with --storage=" + stored.get(0) + " (in a program: select no engine), or run " + convert
+                    + engine + "\"");
         }
     }
 
