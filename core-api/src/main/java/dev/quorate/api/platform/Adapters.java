@@ -2,12 +2,13 @@
 package dev.quorate.api.platform;
 
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
@@ -51,27 +52,42 @@ public final class Adapters {
     /** Returns the adapters of a port, in the order of preference. Each is created when the stream reaches it. */
     public <T> Stream<T> all(Class<T> port) {
         Adapters.class.getModule().addUses(port);
-        Set<String> seen = new HashSet<>();
-        Stream<T> installed = loaders(port)
-                .flatMap(loader -> preferShaded(ServiceLoader.load(port, loader)))
-                .filter(provider -> seen.add(original(provider)))
-                .map(ServiceLoader.Provider::get);
-        return Stream.concat(passed(port).stream(), installed);
+        Map<String, Supplier<T>> installed = new LinkedHashMap<>();
+        loaders(port).forEach(loader -> collect(ServiceLoader.load(port, loader), installed));
+        return Stream.concat(passed(port).stream(), installed.values().stream().map(Supplier::get));
     }
 
-    /** The copies take the places of their originals, so that the adapters of an application keep theirs. */
-    private static <T> Stream<ServiceLoader.Provider<T>> preferShaded(ServiceLoader<T> loader) {
-        Map<String, ServiceLoader.Provider<T>> byOriginal = new LinkedHashMap<>();
-        loader.stream()
-                .forEach(provider -> byOriginal.merge(
-                        original(provider),
-                        provider,
-                        (earlier, later) -> later.type().getName().startsWith(SHADED) ? later : earlier));
-        return byOriginal.values().stream();
-    }
-
-    private static String original(ServiceLoader.Provider<?> provider) {
-        return provider.type().getName().replace(SHADED, PLAIN);
+    /**
+     * Adds adapters by the name of their class. A copy takes the name and the place of its original, even of one that
+     * does not link with the libraries of the host. An error counts only when its place is reached.
+     */
+    private static <T> void collect(ServiceLoader<T> loader, Map<String, Supplier<T>> installed) {
+        Iterator<ServiceLoader.Provider<T>> providers = loader.stream().iterator();
+        while (true) {
+            try {
+                if (!providers.hasNext()) {
+                    return;
+                }
+                ServiceLoader.Provider<T> provider = providers.next();
+                String name = provider.type().getName();
+                if (name.startsWith(SHADED)) {
+                    installed.put(PLAIN + name.substring(SHADED.length()), provider);
+                } else {
+                    installed.putIfAbsent(name, provider);
+                }
+            } catch (ServiceConfigurationError e) {
+                String message = e.toString();
+                Optional<String> transport = Stream.of(message.split(" "))
+                        .filter(word -> word.startsWith(PLAIN + "transport."))
+                        .findFirst();
+                installed.putIfAbsent(transport.orElse(message), () -> {
+                    throw e;
+                });
+                if (transport.isEmpty()) {
+                    return; // the loader may repeat other errors without end
+                }
+            }
+        }
     }
 
     private static Stream<ClassLoader> loaders(Class<?> port) {

@@ -234,6 +234,10 @@ public final class RunningMember implements AutoCloseable {
             throw new BootException(FailureText.of(e), e);
         } catch (RuntimeException | Error e) {
             running.close();
+            Optional<BootException> conflict = LibraryConflict.in(e);
+            if (conflict.isPresent()) {
+                throw conflict.get();
+            }
             throw e;
         }
     }
@@ -497,7 +501,7 @@ public final class RunningMember implements AutoCloseable {
             }
             ready.complete(null);
         } catch (RuntimeException e) {
-            ready.completeExceptionally(e);
+            ready.completeExceptionally(LibraryConflict.explained(e));
         }
     }
 
@@ -524,7 +528,8 @@ public final class RunningMember implements AutoCloseable {
 
     private final class Faults implements FaultHandler {
         @Override
-        public void fail(Throwable cause) {
+        public void fail(Throwable thrown) {
+            Throwable cause = LibraryConflict.explained(thrown);
             if (parts.isClosed()) {
                 LOG.atWarn().setCause(cause).log("a task failed while the member was closed");
                 return;
