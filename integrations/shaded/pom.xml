@@ -115,6 +115,30 @@
 
   <profiles>
     <profile>
+      <!-- The tests need the packaged jar, and test jars that the quick build does not make. -->
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+            <configuration>
+              <trimStackTrace>false</trimStackTrace>
+              <useModulePath>false</useModulePath>
+              <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+              <properties><configurationParameters>${test.limits}</configurationParameters></properties>
+              <systemPropertyVariables><shaded.jar>${project.build.directory}/${project.build.finalName}.jar</shaded.jar></systemPropertyVariables>
+            </configuration>
+            <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- javadoc refuses a module without classes of its own. -->
       <id>release</id>
       <properties><maven.javadoc.skip>true</maven.javadoc.skip></properties>
