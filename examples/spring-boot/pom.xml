@@ -50,7 +50,7 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <systemPropertyVariables><boot.version>${boot.version}</boot.version></systemPropertyVariables>
+          <systemPropertyVariables><expected.boot>${boot.version}</expected.boot></systemPropertyVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>

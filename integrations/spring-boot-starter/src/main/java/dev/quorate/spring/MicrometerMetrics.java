@@ -9,15 +9,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.DoubleSupplier;
-import java.util.stream.DoubleStream;
 
 /**
  * The metrics of a member as meters, with etcd's names. Registries are bound later, so that the store does not depend
@@ -26,25 +27,35 @@ import java.util.stream.DoubleStream;
 final class MicrometerMetrics implements Metrics, MeterBinder {
     private record Series(String name, Tags tags) {}
 
-    private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
+    // Not a CompositeMeterRegistry, which warns if it gets a registry after its meters.
+    private final List<MeterRegistry> registries = new ArrayList<>();
+    private final List<MeterBinder> meters = new ArrayList<>();
 
     // Micrometer refers to the sources of values only weakly, and warns if one is registered twice.
     private final Map<Series, DoubleAdder> counters = new ConcurrentHashMap<>();
     private final Map<Series, DoubleSupplier> gauges = new ConcurrentHashMap<>();
+    private final Map<Series, Histogram> histograms = new ConcurrentHashMap<>();
 
     @Override
-    public void bindTo(MeterRegistry registry) {
-        meters.add(registry);
+    public synchronized void bindTo(MeterRegistry registry) {
+        if (!registries.contains(registry)) {
+            registries.add(registry);
+            meters.forEach(meter -> meter.bindTo(registry));
+        }
+    }
+
+    private synchronized void add(MeterBinder meter) {
+        meters.add(meter);
+        registries.forEach(meter::bindTo);
     }
 
     @Override
     public Counter counter(String name, String help, String... labels) {
         DoubleAdder sum = counters.computeIfAbsent(new Series(name, Tags.of(labels)), series -> {
             DoubleAdder first = new DoubleAdder();
-            FunctionCounter.builder(name, first, DoubleAdder::sum)
+            add(FunctionCounter.builder(name, first, DoubleAdder::sum)
                     .description(help)
-                    .tags(labels)
-                    .register(meters);
+                    .tags(series.tags())::register);
             return first;
         });
         return sum::add;
@@ -54,33 +65,41 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
     public void gauge(String name, String help, DoubleSupplier value, String... labels) {
         Series series = new Series(name, Tags.of(labels));
         if (gauges.put(series, value) == null) {
-            Gauge.builder(
+            add(Gauge.builder(
                             name,
                             gauges,
                             latest -> latest.getOrDefault(series, value).getAsDouble())
                     .description(help)
-                    .tags(labels)
-                    .register(meters);
+                    .tags(series.tags())::register);
         }
     }
 
     @Override
     public Histogram histogram(String name, String help, double[] buckets, String... labels) {
-        DoubleStream bounds = Arrays.stream(buckets).filter(bound -> bound > 0);
-        if (name.endsWith("_seconds")) { // a summary would round each value up to a whole second
-            Timer timer = Timer.builder(name)
+        return histograms.computeIfAbsent(new Series(name, Tags.of(labels)), series -> {
+            double[] bounds = Arrays.stream(buckets).filter(bound -> bound > 0).toArray();
+            List<Histogram> copies = new CopyOnWriteArrayList<>();
+            add(registry -> copies.add(register(series, help, bounds, registry)));
+            return value -> copies.forEach(copy -> copy.observe(value));
+        });
+    }
+
+    private static Histogram register(Series series, String help, double[] bounds, MeterRegistry registry) {
+        if (series.name().endsWith("_seconds")) { // a summary would round each value up to a whole second
+            Timer timer = Timer.builder(series.name())
                     .description(help)
-                    .tags(labels)
-                    .serviceLevelObjectives(bounds.mapToObj(bound -> Duration.ofNanos(nanos(bound)))
+                    .tags(series.tags())
+                    .serviceLevelObjectives(Arrays.stream(bounds)
+                            .mapToObj(bound -> Duration.ofNanos(nanos(bound)))
                             .toArray(Duration[]::new))
-                    .register(meters);
+                    .register(registry);
             return seconds -> timer.record(nanos(seconds), TimeUnit.NANOSECONDS);
         }
-        return DistributionSummary.builder(name)
+        return DistributionSummary.builder(series.name())
                 .description(help)
-                .tags(labels)
-                .serviceLevelObjectives(bounds.toArray())
-                .register(meters)::record;
+                .tags(series.tags())
+                .serviceLevelObjectives(bounds)
+                .register(registry)::record;
     }
 
     private static long nanos(double seconds) {
