@@ -71,6 +71,15 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot-4.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version><scope>provided</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
@@ -83,9 +92,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
-          <includes><include>*/src/main/java/**/*.java</include></includes>
+          <includes><include>*/src/main/java/**/*.java</include><include>integrations/spring-boot-starter/src/main/java/**/*.java</include></includes>
           <excludes><exclude>**/module-info.java</exclude></excludes>
-          <testIncludes><include>*/src/test/java/**/*.java</include></testIncludes>
+          <testIncludes><include>*/src/test/java/**/*.java</include><include>integrations/spring-boot-starter/src/test/java/**/*.java</include></testIncludes>
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">
             <arg>${compiler.werror}</arg>

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -158,10 +159,13 @@ class AutoConfigurationTest {
         inMemory.withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
                 .run(context -> {
                     var indicator = context.getBean(org.springframework.boot.health.contributor.HealthIndicator.class);
-                    Conditions.await(
-                            () -> indicator.health().getStatus().getCode().equals("UP"));
+                    Conditions.await(() -> requireNonNull(indicator.health())
+                            .getStatus()
+                            .getCode()
+                            .equals("UP"));
                     context.getBean(Quorate.class).close();
-                    assertThat(indicator.health().getStatus().getCode()).isEqualTo("DOWN");
+                    assertThat(requireNonNull(indicator.health()).getStatus().getCode())
+                            .isEqualTo("DOWN");
                 });
     }
 

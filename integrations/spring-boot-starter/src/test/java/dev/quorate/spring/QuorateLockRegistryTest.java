@@ -29,6 +29,7 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 @Timeout(300)
+@SuppressWarnings("LockNotBeforeTry") // closing the store releases all locks
 class QuorateLockRegistryTest {
     private final Quorate store = Quorate.builder("mem:")
             .ttl(Duration.ofHours(1))
