@@ -43,7 +43,7 @@ class PlainLanguageTest {
             String[] words = line.split(" +", 3);
             allowed.put(words[0], Integer.parseInt(words[1]));
         });
-        List<String> places = new ArrayList<>(List.of("docs", "build"));
+        List<String> places = new ArrayList<>(List.of("docs", "build", "integrations"));
         try (Stream<Path> folders = Files.list(TOP)) {
             folders.filter(folder -> Files.exists(folder.resolve("pom.xml")))
                     .filter(folder -> Files.exists(folder.resolve("src")))
@@ -84,7 +84,8 @@ class PlainLanguageTest {
             case "docs" -> glob("{*.md,docs/**.md}");
             case "build" ->
                 glob(
-                        "{pom.xml,*/pom.xml,checks/checkstyle.xml,checks/forbidden*,.ci/*,dev/*,quorate*,dist/src/main/launch/*}");
+                        "{pom.xml,*/pom.xml,*/*/pom.xml,checks/checkstyle.xml,checks/forbidden*,.ci/*,dev/*,quorate*,dist/src/main/launch/*}");
+            case "integrations" -> glob("{integrations,examples}/*/src/**.{java,md,json}");
             default -> glob(place + "/src/**.{java,md}");
         };
     }
