@@ -379,7 +379,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             clients.forEach(Quorate::close);
         } finally {
-            // The leader comes last, so that nobody is elected in vain.
+            // The leader comes last, to avoid a needless election.
             members.stream().sorted(Comparator.comparing(leader::contains)).forEach(member -> member.stop(() -> {}));
             deleteFiles();
         }

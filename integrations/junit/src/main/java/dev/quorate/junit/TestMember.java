@@ -83,7 +83,7 @@ public final class TestMember {
         }
     }
 
-    /** Stops the member. In between, when no new call can reach it, the clients are told to leave it. */
+    /** Stops the member. In between, when no new call can reach it, the clients are made to leave it. */
     void stop(Runnable disconnect) {
         EmbeddedMember member = running;
         running = null;

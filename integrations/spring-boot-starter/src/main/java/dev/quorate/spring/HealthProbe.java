@@ -30,7 +30,7 @@ final class HealthProbe {
             }
             return Optional.empty();
         } catch (ExecutionException e) {
-            // The user need not be allowed to read the key. The store checks that after it has heard the leader.
+            // The user need not be allowed to read the key. The store checks that after it has asked the leader.
             return e.getCause() instanceof EtcdException refusal && refusal.is(EtcdError.PERMISSION_DENIED)
                     ? Optional.empty()
                     : Optional.of(EtcdException.causeOf(e).toString());

@@ -22,7 +22,7 @@ import java.util.function.DoubleSupplier;
 
 /**
  * The metrics of a member as meters, with etcd's names. Registries are bound later, so that the store does not depend
- * on them and a meter of the application may depend on the store. Counters include what came before; histograms do not.
+ * on them and a meter of the application may depend on the store. Counters include earlier values; histograms do not.
  */
 final class MicrometerMetrics implements Metrics, MeterBinder {
     private record Series(String name, Tags tags) {}

@@ -192,7 +192,7 @@ class AutoConfigurationTest {
         }
     }
 
-    /** A port of this test, on which nobody answers. */
+    /** A port of this test, which never answers. */
     private record Reserved(ServerSocket socket) implements AutoCloseable {
         Reserved() throws IOException {
             this(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
