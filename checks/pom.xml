@@ -92,9 +92,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
-          <includes><include>*/src/main/java/**/*.java</include><include>integrations/spring-boot-starter/src/main/java/**/*.java</include></includes>
+          <includes><include>*/src/main/java/**/*.java</include><include>integrations/spring-boot-starter/src/main/java/**/*.java</include><include>integrations/shaded/src/main/java/**/*.java</include></includes>
           <excludes><exclude>**/module-info.java</exclude></excludes>
-          <testIncludes><include>*/src/test/java/**/*.java</include><include>integrations/spring-boot-starter/src/test/java/**/*.java</include></testIncludes>
+          <testIncludes><include>*/src/test/java/**/*.java</include><include>integrations/spring-boot-starter/src/test/java/**/*.java</include><include>integrations/shaded/src/test/java/**/*.java</include></testIncludes>
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">
             <arg>${compiler.werror}</arg>
