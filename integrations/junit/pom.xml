@@ -27,6 +27,10 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-commons</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-engine</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -40,6 +44,11 @@
           <execution>
             <id>declared</id>
             <configuration><usedDependencies><dependency>dev.quorate:quorate-client</dependency></usedDependencies></configuration> <!-- found by its URL -->
+          </execution>
+          <execution>
+            <!-- For dev/start-times -->
+            <id>class-path</id><phase>${class-path.phase}</phase><goals><goal>build-classpath</goal></goals>
+            <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/classpath</outputFile></configuration>
           </execution>
         </executions>
       </plugin>

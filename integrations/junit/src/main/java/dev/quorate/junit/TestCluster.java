@@ -13,6 +13,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,15 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.EXPERIMENTAL)
 public final class TestCluster implements AutoCloseable {
     private static final int MEMBERS_MAX = 9;
+    private static final Set<String> OWN_SETTINGS = Set.of(
+            "name",
+            "data-dir",
+            "wal-dir",
+            "initial-cluster",
+            "listen-peer-urls",
+            "initial-advertise-peer-urls",
+            "peer-transport",
+            "listen-client-urls");
     private static final Map<String, String> SETTINGS =
             Map.of("unsafe-no-fsync", "true", "heartbeat-interval", "20", "bcrypt-cost", "4");
 
@@ -117,6 +127,8 @@ public final class TestCluster implements AutoCloseable {
             if (options.tls) {
                 member.settings(certificate().settings());
             }
+        } else {
+            member.metrics(Metrics.NONE); // nobody could read them
         }
         return (options.settings.isEmpty() ? member : member.settings(options.settings)).name(name);
     }
@@ -449,6 +461,9 @@ public final class TestCluster implements AutoCloseable {
 
         /** Sets a flag of the server for each member, such as {@code max-txn-ops}. {@link #start} checks it. */
         public Builder setting(String name, String value) {
+            if (OWN_SETTINGS.contains(name)) {
+                throw new IllegalArgumentException("a test cluster sets " + name + " itself");
+            }
             settings.put(name, value);
             return this;
         }
