@@ -96,7 +96,9 @@ final class DiskFiles implements LogFiles {
                 zeroes.clear().limit((int) Math.min(CHUNK_BYTES, size - written));
                 written += file.write(zeroes, written);
             }
-            file.force(true);
+            if (sync) {
+                file.force(true);
+            }
         } catch (IOException e) {
             Files.deleteIfExists(path); // frees the space, which storage needs on a full disk
             throw e;
