@@ -81,6 +81,8 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version><scope>provided</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><scope>test</scope></dependency>
@@ -92,9 +94,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
-          <includes><include>*/src/main/java/**/*.java</include><include>integrations/spring-boot-starter/src/main/java/**/*.java</include><include>integrations/shaded/src/main/java/**/*.java</include></includes>
+          <includes><include>*/src/main/java/**/*.java</include><include>integrations/*/src/main/java/**/*.java</include></includes>
           <excludes><exclude>**/module-info.java</exclude></excludes>
-          <testIncludes><include>*/src/test/java/**/*.java</include><include>integrations/spring-boot-starter/src/test/java/**/*.java</include><include>integrations/shaded/src/test/java/**/*.java</include></testIncludes>
+          <testIncludes><include>*/src/test/java/**/*.java</include><include>integrations/*/src/test/java/**/*.java</include></testIncludes>
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">
             <arg>${compiler.werror}</arg>

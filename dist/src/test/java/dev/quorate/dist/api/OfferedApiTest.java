@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.quorate.api.signatures.Signatures;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package dev.quorate.dist.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.signatures.Signatures;
 import java.io.IOException;
 import java.util.List;
 import org.apiguardian.api.API;

@@ -48,12 +48,14 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
     private final Set<Long> lossReported = ConcurrentHashMap.newKeySet();
     private final Map<Long, Long> connectedSince = new ConcurrentHashMap<>();
-    private final Map<CompletableFuture<Bytes>, Long> pendingCalls = new ConcurrentHashMap<>();
+    private final Set<Call> pendingCalls = ConcurrentHashMap.newKeySet();
     private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
     private final ExecutorService inbox = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUED_MAX), MemoryPeers::daemon);
     private final ExecutorService transfers = Executors.newCachedThreadPool(MemoryPeers::daemon);
     private volatile @Nullable Receiver receiver; // null before the start and after the close
+
+    private record Call(long callee, CompletableFuture<Bytes> answer) {}
 
     MemoryPeers(MemoryNetwork network, PeerSettings settings) {
         this.network = network;
@@ -157,11 +159,9 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
             // After the messages that have arrived, or a last heartbeat would bring the lost leader back.
             offer(inbox, () -> tell(target -> target.refused(memberId)));
         }
-        pendingCalls.forEach((answer, callee) -> {
-            if (callee == memberId) {
-                fail(answer, Reason.UNKNOWN_OUTCOME, "connection lost");
-            }
-        });
+        pendingCalls.stream()
+                .filter(call -> call.callee == memberId)
+                .forEach(call -> fail(call.answer, Reason.UNKNOWN_OUTCOME, "connection lost"));
     }
 
     /** Reports the connections that a change of the network has ended. */
@@ -209,8 +209,9 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
     @Override
     public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        pendingCalls.put(answer, memberId);
-        answer.whenComplete((body, failure) -> pendingCalls.remove(answer));
+        Call call = new Call(memberId, answer);
+        pendingCalls.add(call);
+        answer.whenComplete((body, failure) -> pendingCalls.remove(call));
         MemoryPeers remote = find(memberId);
         if (remote == null || !offer(remote.inbox, () -> remote.answer(name, request, answer))) {
             fail(answer, Reason.UNREACHABLE, "member is not connected");
@@ -260,7 +261,7 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
     public void close() {
         receiver = null;
         network.close(address, this);
-        pendingCalls.keySet().forEach(answer -> fail(answer, Reason.UNKNOWN_OUTCOME, "the transport is closed"));
+        pendingCalls.forEach(call -> fail(call.answer, Reason.UNKNOWN_OUTCOME, "the transport is closed"));
         inbox.shutdown();
         transfers.shutdown();
         try {

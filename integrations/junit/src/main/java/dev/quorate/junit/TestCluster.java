@@ -7,6 +7,7 @@ import dev.quorate.QuorateBuilder;
 import dev.quorate.UnknownOutcomeException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.KeyRange;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -107,12 +109,27 @@ public final class TestCluster implements AutoCloseable {
             }
             members.add(new TestMember(this, each.getKey(), each.getValue(), member));
         }
-        members.forEach(TestMember::launch);
+        launchAll();
         members.forEach(TestMember::awaitReady);
         if (!options.accounts.isEmpty()) {
             Account.enable(options.accounts, services.auth());
             awaitLeader(); // then all members know the users
         }
+    }
+
+    /** Connects the members only when all run. A leader that misses one would set the cluster version to 3.0. */
+    private void launchAll() {
+        members.forEach(member -> network.isolate(Set.of(member.peerUrl)));
+        CompletableFuture.allOf(members.stream()
+                        .map(member -> CompletableFuture.runAsync(
+                                member::launch, task -> new Thread(task, "quorate-test-start").start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> Optional.ofNullable(failure).map(EtcdException::causeOf))
+                .join() // despite an interrupt, or a member could start after the cluster is closed
+                .ifPresent(failure -> {
+                    throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+                });
+        network.heal();
     }
 
     private EmbeddedMember.Builder configure(String name, Builder options) throws IOException {
@@ -128,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
                 member.settings(certificate().settings());
             }
         } else {
-            member.metrics(Metrics.NONE); // nobody could read them
+            member.metrics(Metrics.NONE); // they need a port
         }
         return (options.settings.isEmpty() ? member : member.settings(options.settings)).name(name);
     }

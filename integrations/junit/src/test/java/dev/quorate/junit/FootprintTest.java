@@ -114,7 +114,7 @@ class FootprintTest {
         }
     }
 
-    /** What this process has open. Only Linux tells; elsewhere the lists are empty. */
+    /** The open files and ports of this process. The lists are empty on systems other than Linux. */
     private static final class Descriptors {
         private static final Path SELF = Path.of("/proc/self");
 

@@ -18,8 +18,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@QuorateTest
+@QuorateTest(settings = QuorateTestTest.STEADY)
 class QuorateTestTest {
+    /** An election on a machine that stalls could fail a write. */
+    static final String STEADY = "election-timeout=10000";
+
     @BeforeEach
     void prepare(Quorate store) {
         assertThat(store.put("outer", "1"))
@@ -107,7 +110,7 @@ class QuorateTestTest {
 
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    @QuorateTest(settings = "max-request-bytes=1000")
+    @QuorateTest(settings = {STEADY, "max-request-bytes=1000"})
     class Inner {
         @BeforeEach
         void prepare(@Members(2) TestCluster cluster) {

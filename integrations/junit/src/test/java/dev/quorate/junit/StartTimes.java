@@ -95,7 +95,7 @@ final class StartTimes {
 
     private static boolean put(int port) {
         String body = "{\"key\":\"a2V5\"}";
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream()
                     .write(("POST /v3/kv/put HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)

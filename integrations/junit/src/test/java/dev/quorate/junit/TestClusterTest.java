@@ -14,9 +14,9 @@ import dev.quorate.QuorateException;
 import dev.quorate.UnknownOutcomeException;
 import dev.quorate.View;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.LeaseGrantRequest;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,8 +35,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TestClusterTest {
-    private static final UnaryOperator<QuorateBuilder> PATIENT =
-            options -> options.timeLimit(Waits.LIMIT).ttl(Duration.ofHours(1));
+    private static Quorate patient(TestCluster cluster) {
+        return cluster.client(TestClusterTest::patient);
+    }
+
+    private static QuorateBuilder patient(QuorateBuilder options) {
+        return options.timeLimit(Waits.LIMIT).ttl(Duration.ofHours(1));
+    }
 
     /** A machine that stalls for a second causes an election, which may leave the outcome of a write open. */
     private static long put(Quorate store, String key, String value) {
@@ -53,7 +57,7 @@ class TestClusterTest {
     @Test
     void movesAClientWithItsViewAndHoldToTheMajority() throws InterruptedException {
         try (TestCluster cluster = TestCluster.start(3)) {
-            Quorate store = cluster.client(PATIENT);
+            Quorate store = patient(cluster);
             View view = store.view("key");
             Hold hold = store.lock("lock");
             TestMember first = cluster.awaitLeader();
@@ -75,10 +79,23 @@ class TestClusterTest {
     }
 
     @Test
+    void startsWithTheCurrentClusterVersion() {
+        try (TestCluster cluster = TestCluster.start(5)) {
+            Services services = cluster.client().services();
+
+            assertThat(Waits.until(
+                            "a version",
+                            () -> Optional.of(services.health().clusterVersion())
+                                    .filter(text -> text.matches("\\d.*"))))
+                    .startsWith("3.7");
+        }
+    }
+
+    @Test
     void continuesTheClientOfAMemberAfterItsRestart() throws InterruptedException {
         try (TestCluster cluster = TestCluster.start(1)) {
             TestMember member = cluster.members().get(0);
-            Quorate store = member.client(PATIENT);
+            Quorate store = member.client(TestClusterTest::patient);
             BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
             store.watch("", changes::addAll);
             store.put("before", "");
@@ -102,19 +119,19 @@ class TestClusterTest {
                 .start()) {
             TestMember behind = cluster.members().get(0);
             cluster.stop(behind);
-            Quorate store = cluster.client(PATIENT);
+            Quorate store = patient(cluster);
             IntStream.range(0, 50).forEach(i -> put(store, "key" + i, ""));
 
             cluster.restart(behind);
 
-            assertThat(behind.client(PATIENT).list("key")).hasSize(50);
+            assertThat(behind.client(TestClusterTest::patient).list("key")).hasSize(50);
         }
     }
 
     @Test
     void expiresHoldsKeysAndLeases() throws InterruptedException {
         try (TestCluster cluster = TestCluster.start(1)) {
-            Quorate store = cluster.client(PATIENT);
+            Quorate store = patient(cluster);
             Hold other = store.lock("lock");
             Hold hold = store.namespace("shop/").lock("lock");
             cluster.expire(hold);
@@ -138,7 +155,7 @@ class TestClusterTest {
     @Test
     void compactsAllButTheCurrentRevision() {
         try (TestCluster cluster = TestCluster.start(1)) {
-            Quorate store = cluster.client(PATIENT);
+            Quorate store = patient(cluster);
             assertThat(cluster.compact()).isEqualTo(1);
             long old = store.put("key", "1");
             long current = store.put("key", "2");
@@ -170,7 +187,7 @@ class TestClusterTest {
         try (cluster;
                 TestCluster other = TestCluster.start(1)) {
             TestMember member = cluster.members().get(0);
-            put(cluster.client(PATIENT), "plain", "");
+            put(patient(cluster), "plain", "");
             assertThatThrownBy(() -> cluster.expire("plain")).hasMessage("the key plain has no lease");
             assertThatThrownBy(() -> cluster.expire("none")).hasMessage("the key none does not exist");
             assertThatThrownBy(cluster::endpoints).hasMessageContaining("@Endpoint");
@@ -192,39 +209,42 @@ class TestClusterTest {
         Random random = new Random(seed + Long.getLong("seed", 0));
         int size = seed == 1 ? 3 : 5;
         try (TestCluster cluster = TestCluster.start(size)) {
-            Quorate store = cluster.client(PATIENT);
+            Quorate store = patient(cluster);
             View view = store.view("");
             Faults faults = new Faults(cluster);
-            Map<String, Long> acknowledged = new TreeMap<>();
+            Map<String, String> acknowledged = new TreeMap<>();
+            long revision = 0;
             for (int step = 0; step < 25; step++) {
                 faults.next(random);
                 if (faults.majority().isEmpty()) {
                     assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("no majority");
                 } else {
                     assertThat(cluster.awaitLeader()).isIn(faults.majority());
-                    assertThat(revisions(store.list(""))).as("step %d", step).isEqualTo(acknowledged);
-                    acknowledged.put("key" + step, put(store, "key" + step, ""));
+                    assertThat(values(store.list(""))).as("step %d", step).isEqualTo(acknowledged);
+                    String key = "key" + step;
+                    revision = put(store, key, "value" + step);
+                    acknowledged.put(key, "value" + step);
                 }
             }
             cluster.heal();
             cluster.members().forEach(cluster::restart);
 
             for (TestMember member : cluster.members()) {
-                assertThat(revisions(member.client(PATIENT).list("")))
+                assertThat(values(member.client(TestClusterTest::patient).list("")))
                         .as(member.name())
                         .isEqualTo(acknowledged);
             }
-            view.await(Collections.max(acknowledged.values()));
+            view.await(revision);
             assertThat(acknowledged)
                     .hasSizeGreaterThan(5)
-                    .allSatisfy((key, revision) -> assertThat(
-                                    view.snapshot().get(key).map(Entry::revision))
-                            .contains(revision));
+                    .allSatisfy(
+                            (key, value) -> assertThat(view.snapshot().get(key).map(Entry::text))
+                                    .contains(value));
         }
     }
 
-    private static Map<String, Long> revisions(Stream<Entry> entries) {
-        return entries.collect(Collectors.toMap(Entry::key, Entry::revision));
+    private static Map<String, String> values(Stream<Entry> entries) {
+        return entries.collect(Collectors.toMap(Entry::key, Entry::text));
     }
 
     /** Causes faults, and knows which members they leave connected. */

@@ -87,9 +87,6 @@ public abstract class PeerTransportContract {
         member.recorder().stall();
     }
 
-    /** Advances simulated time until calls time out. Does nothing in real time. */
-    protected void advanceToCallTimeout() {}
-
     /** Waits until a condition is true; fails after 30 seconds. */
     protected void await(String what, BooleanSupplier condition) {
         for (int i = 0; i < 30_000; i++) {
@@ -581,9 +578,6 @@ public abstract class PeerTransportContract {
     private CompletableFuture<Bytes> call(Member from, long to, String name, long nanos) {
         CompletableFuture<Bytes> answer =
                 from.calls().call(to, name, Bytes.utf8("hello"), nanos).toCompletableFuture();
-        if (nanos < CALL_NANOS) {
-            advanceToCallTimeout();
-        }
         await("response", answer::isDone);
         return answer;
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.dist.api;
+package dev.quorate.api.signatures;
 
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * while all facts hold that were true when it was written. Members that the JDK declares are left out, because they
  * depend on its version.
  */
-final class Signatures {
+public final class Signatures {
     /** Prefix of the line with all methods that a subtype must implement. */
     private static final String REQUIRES = "requires ";
 
@@ -32,7 +32,7 @@ final class Signatures {
 
     private Signatures() {}
 
-    static SortedSet<String> of(Class<?> type) {
+    public static SortedSet<String> of(Class<?> type) {
         SortedSet<String> facts = new TreeSet<>();
         facts.add((type.isInterface() ? "interface" : "class") + variables(type.getTypeParameters()));
         addSupertypes(type, facts);
@@ -54,7 +54,7 @@ final class Signatures {
     }
 
     /** Returns whether an earlier fact about a type follows from its current facts. */
-    static boolean holds(String earlier, Set<String> current) {
+    public static boolean holds(String earlier, Set<String> current) {
         return current.contains(earlier)
                 || (earlier.startsWith(REQUIRES)
                         && current.stream()
@@ -92,7 +92,7 @@ final class Signatures {
                         && OF_OBJECT.contains(method.getName() + parameters(method.getParameterTypes()))));
     }
 
-    static boolean isInternal(AnnotatedElement element) {
+    public static boolean isInternal(AnnotatedElement element) {
         API mark = element.getAnnotation(API.class);
         return mark != null && mark.status() == API.Status.INTERNAL;
     }
@@ -134,7 +134,7 @@ final class Signatures {
     }
 
     /** Returns the name of a type without the prefixes that most types have. */
-    static String name(Type type) {
+    public static String name(Type type) {
         return type.getTypeName().replaceAll("dev\\.quorate\\.|java\\.(lang|util|util\\.concurrent)\\.(?=[A-Z])", "");
     }
 }

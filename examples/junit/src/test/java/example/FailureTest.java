@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package example;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.quorate.Hold;
+import dev.quorate.Quorate;
+import dev.quorate.Txn;
+import dev.quorate.junit.Members;
+import dev.quorate.junit.QuorateTest;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.TestMember;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@QuorateTest(settings = "election-timeout=10000")               // for a build machine that stalls
+class FailureTest {
+    @Test
+    void survivesAPartition(@Members(3) TestCluster cluster) {
+        Quorate store = cluster.client(options -> options.timeLimit(Duration.ofMinutes(2)));
+        TestMember leader = cluster.awaitLeader();
+
+        cluster.isolate(leader);
+
+        assertNotSame(leader, cluster.awaitLeader());
+        assertTrue(store.get("greeting").isEmpty());            // the majority answers
+    }
+
+    @Test
+    void fencesAFormerHolder(TestCluster cluster, Quorate store) throws InterruptedException {
+        Hold hold = store.lock("invoices");
+
+        cluster.expire(hold);
+
+        assertFalse(store.txn().when(hold.guard()).then(Txn.put("invoices-last", "42")).commit().succeeded());
+    }
+}

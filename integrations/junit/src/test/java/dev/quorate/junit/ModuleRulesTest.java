@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.quorate.api.signatures.Signatures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.junit.jupiter.api.Test;
+
+/** The rules that the tests of dist check for the other modules, and the code of the manual. */
+class ModuleRulesTest {
+    private static final JavaClasses MODULE = new ClassFileImporter()
+            .importUrl(TestCluster.class.getProtectionDomain().getCodeSource().getLocation());
+    private static final Path ROOT = Path.of("..", "..");
+    private static final Path RELEASED = ROOT.resolve("checks/offered-api-junit.txt");
+
+    private static boolean isOffered(Class<?> type) {
+        return type.getNestHost().isAnnotationPresent(API.class)
+                && !Signatures.isInternal(type.getNestHost())
+                && !Signatures.isInternal(type);
+    }
+
+    private static boolean isOfAnotherModule(JavaClass type) {
+        return type.getName().matches("dev\\.quorate\\.(?!junit\\.).*");
+    }
+
+    @Test
+    void usesOnlyTheOfferedApi() {
+        assertThat(MODULE.stream()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(Dependency::getTargetClass)
+                        .map(JavaClass::getBaseComponentType)
+                        .filter(ModuleRulesTest::isOfAnotherModule))
+                .isNotEmpty()
+                .allMatch(type -> isOffered(type.reflect()));
+        assertThat(MODULE.stream()
+                        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+                        .filter(access -> isOfAnotherModule(access.getTargetOwner()))
+                        .flatMap(access -> access.getTarget().resolveMember().stream()))
+                .isNotEmpty()
+                .noneMatch(member -> member.tryGetAnnotationOfType(API.class)
+                        .filter(mark -> mark.status() == API.Status.INTERNAL)
+                        .isPresent());
+    }
+
+    /** {@code -Dapi.record=true} adds new signatures to the list; nothing removes one. */
+    @Test
+    void keepsAndListsEveryOfferedSignature() throws IOException {
+        Map<String, Set<String>> current = new TreeMap<>();
+        MODULE.stream()
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .<Class<?>>map(JavaClass::reflect)
+                .forEach(type -> {
+                    assertThat(isOffered(type)).as("the mark of %s", type).isTrue();
+                    current.put(Signatures.name(type), Signatures.of(type));
+                });
+        List<String> released = Files.readAllLines(RELEASED).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+        List<String> added = current.entrySet().stream()
+                .flatMap(type -> type.getValue().stream().map(fact -> type.getKey() + " " + fact))
+                .filter(line -> !released.contains(line))
+                .toList();
+
+        assertThat(released.stream().map(line -> line.split(" ", 2)))
+                .allMatch(line -> Signatures.holds(line[1], current.getOrDefault(line[0], Set.of())));
+        if (Boolean.getBoolean("api.record")) {
+            Files.write(RELEASED, added, StandardOpenOption.APPEND);
+        } else {
+            assertThat(added)
+                    .as("new signatures, which all later versions must keep: pass -Dapi.record=true")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void showsOnlyCodeOfTheExample() throws IOException {
+        StringBuilder example = new StringBuilder();
+        try (Stream<Path> sources = Files.list(ROOT.resolve("examples/junit/src/test/java/example"))) {
+            for (Path source : sources.toList()) {
+                example.append(Files.readString(source));
+            }
+        }
+        assertThat(Pattern.compile("(?s)```java\\R(.*?)```")
+                        .matcher(Files.readString(ROOT.resolve("docs/testing.md")))
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block.group(1)));
+    }
+}
