@@ -68,6 +68,9 @@ class FootprintTest {
         @RepeatedTest(10)
         void endpoint(Quorate store, @Endpoint URI endpoint) throws IOException, InterruptedException {
             new Socket(endpoint.getHost(), endpoint.getPort()).close();
+            assertThat(Descriptors.ports().isEmpty())
+                    .as("no open port is visible")
+                    .isEqualTo(Files.notExists(Descriptors.SELF));
             leaveOpen(store);
         }
 
