@@ -30,10 +30,13 @@ final class HealthProbe {
             }
             return Optional.empty();
         } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof EtcdException refusal)) {
+                return Optional.of(String.valueOf(e.getCause()));
+            }
             // The user need not be allowed to read the key. The store checks that after it has asked the leader.
-            return e.getCause() instanceof EtcdException refusal && refusal.is(EtcdError.PERMISSION_DENIED)
+            return refusal.is(EtcdError.PERMISSION_DENIED)
                     ? Optional.empty()
-                    : Optional.of(EtcdException.causeOf(e).toString());
+                    : Optional.of(refusal.code() + ": " + refusal.getMessage());
         } catch (TimeoutException e) {
             return Optional.of("no answer in " + LIMIT_SECONDS + " s: the store has no leader, or cannot be reached");
         } catch (InterruptedException e) {

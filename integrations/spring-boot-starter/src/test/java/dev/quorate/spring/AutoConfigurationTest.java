@@ -192,6 +192,16 @@ class AutoConfigurationTest {
         }
     }
 
+    @Test
+    void namesTheErrorOfTheStoreInTheHealthCheck() throws Exception {
+        try (Reserved silent = new Reserved();
+                Quorate store = Quorate.builder(silent.url())
+                        .timeLimit(Duration.ofMillis(1))
+                        .open()) {
+            assertThat(HealthProbe.problem(store).orElseThrow()).doesNotContain("Exception");
+        }
+    }
+
     /** A port of this test, which never answers. */
     private record Reserved(ServerSocket socket) implements AutoCloseable {
         Reserved() throws IOException {
