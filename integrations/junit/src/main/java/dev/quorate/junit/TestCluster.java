@@ -398,11 +398,13 @@ public final class TestCluster implements AutoCloseable {
 
     /** Stops the members, closes their clients, and deletes their files. */
     @Override
-    public synchronized void close() {
-        if (closed) {
-            return;
+    public void close() {
+        synchronized (this) { // not for longer: the clients wait for tasks that may call this cluster
+            if (closed) {
+                return;
+            }
+            closed = true;
         }
-        closed = true;
         List<TestMember> leader = leaderNow().stream().toList();
         router.close(); // or a client would wait for a majority to revoke its leases
         try {

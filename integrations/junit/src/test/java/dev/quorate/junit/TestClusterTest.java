@@ -3,6 +3,7 @@ package dev.quorate.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Change;
 import dev.quorate.CompactedException;
@@ -26,6 +27,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -169,6 +172,26 @@ class TestClusterTest {
                     .satisfies(failure ->
                             assertThat(EtcdException.causeOf(failure)).isInstanceOf(CompactedException.class));
         }
+    }
+
+    @Test
+    void answersATaskThatUsesItWhileItCloses() throws InterruptedException {
+        CountDownLatch leading = new CountDownLatch(1);
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        try (TestCluster cluster = TestCluster.start(1)) {
+            patient(cluster).lead("leader", "", hold -> {
+                try {
+                    leading.countDown();
+                    new CountDownLatch(1).await();
+                } finally {
+                    seen.complete(catchThrowable(cluster::compact).getMessage() + ", running: "
+                            + cluster.members().get(0).isRunning());
+                }
+            });
+            leading.await();
+        }
+
+        assertThat(seen).isCompletedWithValue("the cluster is closed, running: true");
     }
 
     @Test
