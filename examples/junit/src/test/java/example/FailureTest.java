@@ -29,7 +29,8 @@ class FailureTest {
     }
 
     @Test
-    void fencesAFormerHolder(TestCluster cluster, Quorate store) throws InterruptedException {
+    void fencesAFormerHolder(TestCluster cluster) throws InterruptedException {
+        Quorate store = cluster.client(options -> options.timeLimit(Duration.ofMinutes(2)));
         Hold hold = store.lock("invoices");
 
         cluster.expire(hold);

@@ -20,7 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-@QuorateTest
+@QuorateTest(settings = "election-timeout=10000")               // for a build machine that stalls
 class JetcdTest {
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, UTF_8);

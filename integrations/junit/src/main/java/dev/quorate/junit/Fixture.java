@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 /** The store of one test. It starts when the first parameter is resolved. */
 final class Fixture implements AutoCloseable {
     private final TestCluster.Builder builder = TestCluster.builder();
+    private final boolean canFail;
     private @Nullable TestCluster cluster;
     private @Nullable Quorate client;
 
@@ -25,7 +26,8 @@ final class Fixture implements AutoCloseable {
                 .toList();
         refuseIf(sizes.size() > 1, "a test has one cluster, but its parameters ask for @Members " + sizes);
         sizes.forEach(builder::members);
-        if (parameters.stream().noneMatch(parameter -> parameter.getType() == TestCluster.class)) {
+        canFail = parameters.stream().anyMatch(parameter -> parameter.getType() == TestCluster.class);
+        if (!canFail) {
             builder.inMemory();
         }
         if (parameters.stream().anyMatch(parameter -> parameter.isAnnotationPresent(Endpoint.class))) {
@@ -72,7 +74,8 @@ final class Fixture implements AutoCloseable {
         Class<?> type = parameter.getType();
         if (type == Quorate.class) {
             if (client == null) {
-                client = cluster.client();
+                // If no member can fail, only a slow machine or a debugger could exceed the time limit.
+                client = canFail ? cluster.client() : cluster.client(options -> options.timeLimit(Waits.LIMIT));
             }
             return client;
         } else if (type == TestCluster.class) {
