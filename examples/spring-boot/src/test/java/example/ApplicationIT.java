@@ -11,8 +11,6 @@ import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,12 +73,9 @@ class ApplicationIT {
 
     @Test
     void runsEmbeddedWithAPort() throws Exception {
-        String url;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            url = "http://127.0.0.1:" + free.getLocalPort();
-        }
-        start("a", "--quorate.url=mem:?listen-client-urls=" + url + "&advertise-client-urls=" + url);
+        start("a", "--quorate.url=mem:?listen-client-urls=http://127.0.0.1:0&advertise-client-urls=http://127.0.0.1:0");
         String actuator = awaitHealthy();
+        String url = "http://" + awaitOutput("serving client traffic .*address=(\\S+)\\s");
         try (Quorate client = Quorate.builder(url).timeLimit(PATIENCE).open()) {
             client.put("millis/a", "7");
             await(() -> count("a begins a report of 7 ms") > 0);
@@ -92,7 +87,9 @@ class ApplicationIT {
     @Test
     void sharesTheJobAndTheLeadershipOnARemoteStore() throws Exception {
         try (EmbeddedMember member =
-                EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start()) {
+                        EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();
+                Quorate store =
+                        Quorate.builder(member.services()).timeLimit(PATIENCE).open()) {
             String url = "--quorate.url=" + member.clientUrls().get(0);
             // The second instance waits for this time. A shorter one could expire on a busy machine.
             String ttl = "--quorate.ttl=30s";
@@ -102,9 +99,9 @@ class ApplicationIT {
             start("b", url, ttl, "--spring.main.web-application-type=none");
             await(() -> count("b ends its report") >= 3);
 
-            member.client().put("millis/a", "3600000");
+            store.put("millis/a", "3600000");
             await(() -> count("a begins a report of 3600000 ms") > 0);
-            await(() -> member.client().list("locks/coordinator/").count() == 2);
+            await(() -> store.list("locks/coordinator/").count() == 2);
             String beforeTheKill = output();
             running.remove(first);
             first.destroyForcibly().waitFor();
@@ -149,13 +146,16 @@ class ApplicationIT {
 
     /** Waits until the first instance reports Quorate as up, and returns the URL of its actuator. */
     private String awaitHealthy() throws Exception {
-        Pattern started = Pattern.compile("Tomcat started on port (\\d+) ");
-        await(() -> started.matcher(output()).find());
-        String port =
-                started.matcher(output()).results().findFirst().orElseThrow().group(1);
-        String actuator = "http://127.0.0.1:" + port + "/actuator";
+        String actuator = "http://127.0.0.1:" + awaitOutput("Tomcat started on port (\\d+) ") + "/actuator";
         await(() -> get(actuator + "/health").contains("\"quorate\":{\"status\":\"UP\""));
         return actuator;
+    }
+
+    /** Waits until the output matches, and returns the first group. */
+    private String awaitOutput(String regex) throws Exception {
+        Pattern pattern = Pattern.compile(regex);
+        await(() -> pattern.matcher(output()).find());
+        return pattern.matcher(output()).results().findFirst().orElseThrow().group(1);
     }
 
     private void await(Callable<Boolean> condition) throws Exception {
