@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
@@ -79,7 +80,8 @@ public final class ApiComparison {
                         .build())
                 .runSingle();
         double rate = result.getPrimaryResult().getScore();
-        double perCpu = result.getSecondaryResults().get(CpuProfiler.RESULT).getScore();
+        double perCpu = Objects.requireNonNull(result.getSecondaryResults().get(CpuProfiler.RESULT))
+                .getScore();
         System.out.printf(
                 Locale.ROOT,
                 "%5d %-24s %6d %12.0f %10.2f %12.0f%n",

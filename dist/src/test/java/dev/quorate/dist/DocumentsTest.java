@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +35,20 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 class DocumentsTest {
+    private static final String IMPORTS = Stream.of(
+                    "dev.quorate",
+                    "dev.quorate.api.bytes",
+                    "dev.quorate.api.model",
+                    "dev.quorate.api.storage",
+                    "dev.quorate.api.storage.contract",
+                    "dev.quorate.client",
+                    "dev.quorate.client.grpc",
+                    "dev.quorate.server.embed",
+                    "java.nio.file",
+                    "java.time",
+                    "java.util")
+            .map(name -> "import " + name + ".*;\n")
+            .collect(Collectors.joining());
     private static final List<String> PAGES = List.of("README.md", "docs/embedding.md", "docs/client.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\R(.*?)^```");
@@ -53,20 +69,10 @@ class DocumentsTest {
             String imports = String.join(
                     " ",
                     IMPORT.matcher(code).results().map(found -> found.group()).toList());
-            return String.format(
-                    Locale.ROOT,
-                    """
-            import dev.quorate.*;
-            import dev.quorate.api.bytes.*;
-            import dev.quorate.api.model.*;
-            import dev.quorate.api.storage.*;
-            import dev.quorate.api.storage.contract.*;
-            import dev.quorate.client.*;
-            import dev.quorate.client.grpc.*;
-            import dev.quorate.server.embed.*;
-            import java.nio.file.*;
-            import java.time.*;
-            import java.util.*;
+            return IMPORTS
+                    + String.format(
+                            Locale.ROOT,
+                            """
             %s
             public class %s {
                 public static Quorate store;
@@ -78,9 +84,9 @@ class DocumentsTest {
                 }
             }
             """,
-                    imports,
-                    className(),
-                    IMPORT.matcher(code).replaceAll("").replace("System.out", "out"));
+                            imports,
+                            className(),
+                            IMPORT.matcher(code).replaceAll("").replace("System.out", "out"));
         }
 
         @Override
