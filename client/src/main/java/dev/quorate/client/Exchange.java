@@ -58,7 +58,7 @@ abstract class Exchange extends Serial {
         this.session = calls.session();
         this.scheduler = session.settings.scheduler();
         this.method = method;
-        // Without retries, a call had better wait at its member for the election. A stream would wait for ever.
+        // Without retries, a call waits at its member for the election. A stream must not: it has no time limit.
         this.needsLeader = needsLeader && (session.settings.retries() || method.kind() != Method.Kind.UNARY);
     }
 
