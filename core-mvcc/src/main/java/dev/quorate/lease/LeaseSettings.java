@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param minTtlSeconds minimum TTL; used for leases that request less
  * @param checkpointIntervalNanos interval at which the remaining TTL of a long lease is replicated; 0 to disable
  * @param retryNanos time until an expired lease is returned again if its revocation was not applied
- * @param expiriesPerSecondMax maximum number of leases that expire per second; a new leader spreads them accordingly
+ * @param expiriesPerSecondMax a new leader spreads the expiries so that at most this many fall into one second
  */
 @API(status = API.Status.INTERNAL)
 public record LeaseSettings(

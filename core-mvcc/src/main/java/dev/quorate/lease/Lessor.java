@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * apply thread: keys = lessor.revoke(id); writer.deleteKeys(keys); batch.delete(LEASE, LeaseRecord.key(id));
- * lease keeper: for (long id : lessor.expired(now, 500)) propose(LeaseRevoke(id));   // again after 3 s if not applied
+ * lease keeper: for (long id : lessor.expired(now, 500, 2000).ids()) propose(LeaseRevoke(id));
  * }</pre>
  *
  * <p>Times are nanoseconds of {@link dev.quorate.api.platform.Clock#monotonicNanos}. Only the leader is primary and
@@ -428,18 +428,28 @@ public final class Lessor implements LeaseAttachments {
     }
 
     /**
+     * A batch of expired leases.
+     *
+     * @param ids the leases, ordered by the time at which they were due
+     * @param more whether a further lease did not fit into the batch
+     */
+    public record Expired(List<Long> ids, boolean more) {}
+
+    /**
      * Returns expired leases, which the caller should revoke. A lease is returned again after a while if it still
      * exists.
      *
      * @param nowNanos the current time
      * @param max maximum number of leases
-     * @return the ids, ordered by the time at which they were due; empty unless primary
+     * @param keysMax maximum number of attached keys; a lease with more is a batch of its own
+     * @return the batch; empty unless primary
      */
-    public List<Long> expired(long nowNanos, int max) {
+    public Expired expired(long nowNanos, int max, int keysMax) {
         List<Long> expired = new ArrayList<>();
+        long keys = 0;
         synchronized (lock) {
             long now = sinceOrigin(nowNanos);
-            while (!expiries.isEmpty() && expired.size() < max) {
+            while (!expiries.isEmpty()) {
                 Lease first = expiries.first();
                 if (first.queuedExpiry > now) {
                     break;
@@ -447,12 +457,16 @@ public final class Lessor implements LeaseAttachments {
                 if (first.expiry > first.queuedExpiry) {
                     queueExpiry(first, first.expiry);
                 } else {
+                    keys += first.keys.size();
+                    if (expired.size() >= max || (keys > keysMax && !expired.isEmpty())) {
+                        return new Expired(expired, true);
+                    }
                     expired.add(first.id);
                     queueExpiry(first, after(nowNanos, settings.retryNanos()));
                 }
             }
         }
-        return expired;
+        return new Expired(expired, false);
     }
 
     /**

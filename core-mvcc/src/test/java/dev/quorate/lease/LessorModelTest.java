@@ -151,7 +151,7 @@ class LessorModelTest {
                     .limit(max)
                     .forEach(lease -> expected.add(lease.getKey()));
         }
-        assertThat(lessor.expired(now, max)).isEqualTo(expected);
+        assertThat(lessor.expired(now, max, Integer.MAX_VALUE).ids()).isEqualTo(expected);
         for (long id : expected) {
             Model lease = model.get(id);
             if (lease != null) {

@@ -74,14 +74,14 @@ class LessorTest {
     void leasesExpireOnlyOnPrimary() {
         lessor.grant(1, 10, START);
         assertThat(lessor.renew(1, START).outcome()).isEqualTo(Renewal.Outcome.NOT_PRIMARY);
-        assertThat(lessor.expired(at(1000), 500)).isEmpty();
+        assertThat(lessor.expired(at(1000), 500, Integer.MAX_VALUE).ids()).isEmpty();
         assertThat(time(1, at(1000)).ttlSeconds()).isEqualTo(Long.MAX_VALUE / SECOND);
         lessor.promote(at(1000), SECOND);
         assertThat(time(1, at(1000)).ttlSeconds()).isEqualTo(11);
-        assertThat(lessor.expired(at(1010.9), 500)).isEmpty();
-        assertThat(lessor.expired(at(1011), 500)).containsExactly(1L);
+        assertThat(lessor.expired(at(1010.9), 500, Integer.MAX_VALUE).ids()).isEmpty();
+        assertThat(lessor.expired(at(1011), 500, Integer.MAX_VALUE).ids()).containsExactly(1L);
         lessor.demote();
-        assertThat(lessor.expired(at(2000), 500)).isEmpty();
+        assertThat(lessor.expired(at(2000), 500, Integer.MAX_VALUE).ids()).isEmpty();
         assertThat(lessor.renew(1, START).outcome()).isEqualTo(Renewal.Outcome.NOT_PRIMARY);
     }
 
@@ -89,11 +89,27 @@ class LessorTest {
     void returnsExpiredLeaseAgainUntilItIsRevoked() {
         lessor.promote(START, 0);
         lessor.grant(1, 5, START);
-        assertThat(lessor.expired(at(5), 500)).containsExactly(1L);
-        assertThat(lessor.expired(at(7.9), 500)).isEmpty();
-        assertThat(lessor.expired(at(8), 500)).containsExactly(1L);
+        assertThat(lessor.expired(at(5), 500, Integer.MAX_VALUE).ids()).containsExactly(1L);
+        assertThat(lessor.expired(at(7.9), 500, Integer.MAX_VALUE).ids()).isEmpty();
+        assertThat(lessor.expired(at(8), 500, Integer.MAX_VALUE).ids()).containsExactly(1L);
         lessor.revoke(1);
-        assertThat(lessor.expired(at(100), 500)).isEmpty();
+        assertThat(lessor.expired(at(100), 500, Integer.MAX_VALUE).ids()).isEmpty();
+    }
+
+    @Test
+    void boundsABatchOfExpiredLeasesByTheirKeys() {
+        lessor.promote(START, 0);
+        int[] keys = {2, 1, 1, 5, 0};
+        for (int id = 1; id <= keys.length; id++) {
+            lessor.grant(id, 5, START);
+            for (int key = 0; key < keys[id - 1]; key++) {
+                lessor.attach(id, Bytes.utf8(id + "/" + key));
+            }
+        }
+        assertThat(lessor.expired(at(10), 500, 3)).isEqualTo(new Lessor.Expired(List.of(1L, 2L), true));
+        assertThat(lessor.expired(at(10), 500, 3)).isEqualTo(new Lessor.Expired(List.of(3L), true));
+        assertThat(lessor.expired(at(10), 500, 3)).isEqualTo(new Lessor.Expired(List.of(4L), true));
+        assertThat(lessor.expired(at(10), 500, 3)).isEqualTo(new Lessor.Expired(List.of(5L), false));
     }
 
     @Test
@@ -103,8 +119,8 @@ class LessorTest {
         lessor.grant(1, 6, START);
         lessor.grant(2, 7, START);
         lessor.renew(3, at(4));
-        assertThat(lessor.expired(at(10), 2)).containsExactly(1L, 2L);
-        assertThat(lessor.expired(at(10), 2)).containsExactly(3L);
+        assertThat(lessor.expired(at(10), 2, Integer.MAX_VALUE).ids()).containsExactly(1L, 2L);
+        assertThat(lessor.expired(at(10), 2, Integer.MAX_VALUE).ids()).containsExactly(3L);
         assertThat(lessor.list()).containsExactly(1L, 2L, 3L);
     }
 
@@ -114,7 +130,7 @@ class LessorTest {
         lessor.grant(1, 5, START);
         assertThat(lessor.renew(1, at(4))).isEqualTo(new Renewal(Renewal.Outcome.RENEWED, 5));
         assertThat(time(1, at(5.5)).ttlSeconds()).isEqualTo(3);
-        assertThat(lessor.expired(at(8.9), 500)).isEmpty();
+        assertThat(lessor.expired(at(8.9), 500, Integer.MAX_VALUE).ids()).isEmpty();
         assertThat(lessor.renew(1, at(9)).outcome()).isEqualTo(Renewal.Outcome.EXPIRED);
         assertThat(time(1, at(10.5)).ttlSeconds()).isEqualTo(-1);
         assertThat(lessor.renew(2, START).outcome()).isEqualTo(Renewal.Outcome.NOT_FOUND);
@@ -194,7 +210,8 @@ class LessorTest {
         lessor.promote(START, 0);
         TreeMap<Long, Integer> perSecond = new TreeMap<>();
         for (double seconds = 0; seconds < 120; seconds += 0.5) {
-            for (long id : lessor.expired(at(seconds), Integer.MAX_VALUE)) {
+            for (long id : lessor.expired(at(seconds), Integer.MAX_VALUE, Integer.MAX_VALUE)
+                    .ids()) {
                 perSecond.merge((long) seconds, 1, Integer::sum);
                 lessor.revoke(id);
             }
@@ -210,7 +227,7 @@ class LessorTest {
         lessor.promote(at(1e9), SECOND);
         lessor.grant(1, Lessor.MAX_TTL_SECONDS, at(1e9));
         assertThat(time(1, at(1e9)).ttlSeconds()).isBetween(8_000_000_000L, Lessor.MAX_TTL_SECONDS);
-        assertThat(lessor.expired(at(2e9), 10)).isEmpty();
+        assertThat(lessor.expired(at(2e9), 10, Integer.MAX_VALUE).ids()).isEmpty();
     }
 
     private LeaseTime time(long id, long nowNanos) {

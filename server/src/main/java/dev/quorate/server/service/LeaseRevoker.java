@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.service;
 
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -13,11 +15,16 @@ import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.Environment;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Revokes expired leases and checkpoints the remaining TTL of long ones. Both are proposals of the leader, since only
  * the leader tracks the expiry of leases.
+ *
+ * <p>Revocations are proposed in batches, each lease as an entry of its own. If more leases have expired, the next
+ * batch follows as soon as the previous one is applied. So the writes of clients take turns with the batches.
  *
  * <p>A leader whose apply thread is more than one second behind revokes no lease. Renewals that other members forward
  * to it fail meanwhile ({@code ApplyCatchUp}), so it cannot know which leases their clients tried to renew. The same
@@ -31,6 +38,7 @@ final class LeaseRevoker {
     static final long INTERVAL_MILLIS = 500;
 
     private static final int REVOCATIONS_MAX = 500;
+    private static final int KEYS_MAX = 2000;
     private static final int CHECKPOINTS_MAX = 1000;
 
     private final Lessor lessor;
@@ -41,6 +49,8 @@ final class LeaseRevoker {
     private final Clock clock;
     private final Metrics.Counter expired;
     private final FaultHandler faults;
+    private final Executor timer;
+    private volatile long batches; // written under the lock of this object
 
     // Confined to the timer thread.
     private long committedAtLastTick;
@@ -56,6 +66,7 @@ final class LeaseRevoker {
         this.pauseDetector = pauseDetector;
         this.clock = environment.clock();
         this.faults = environment.faults();
+        this.timer = environment.timer();
         this.lastTickNanos = clock.monotonicNanos();
         this.expired = environment
                 .metrics()
@@ -69,6 +80,10 @@ final class LeaseRevoker {
         if (wasBehind && !behind) {
             leaders.extendLeases();
         }
+        revokeIfPrimary();
+    }
+
+    private void revokeIfPrimary() {
         long term = leaders.primaryTerm();
         if (term != 0 && !behind) {
             pauseDetector.confirmLeader().thenAccept(leads -> {
@@ -85,21 +100,47 @@ final class LeaseRevoker {
         committedTwoTicksAgo = committedAtLastTick;
         committedAtLastTick = status.commitIndex();
         long now = clock.monotonicNanos();
-        boolean late = now - lastTickNanos > 2 * TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
+        boolean late = isLate(now);
         lastTickNanos = now;
         return late || status.appliedIndex() < committedASecondAgo;
     }
 
+    private boolean isLate(long now) {
+        return now - lastTickNanos > 2 * TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS);
+    }
+
     private synchronized void revokeExpired(long term) {
         long now = clock.monotonicNanos();
-        for (long id : lessor.expired(now, REVOCATIONS_MAX)) {
-            proposals.proposeInTerm(new Command.LeaseRevoke(id), term).thenRun(() -> expired.add(1));
+        Lessor.Expired leases = lessor.expired(now, REVOCATIONS_MAX, KEYS_MAX);
+        CompletableFuture<?>[] batch =
+                leases.ids().stream().map(id -> revoke(id, term)).toArray(CompletableFuture<?>[]::new);
+        long number = ++batches;
+        if (leases.more()) {
+            CompletableFuture.allOf(batch).thenRun(() -> timer.execute(() -> continueAfter(number)));
         }
         List<Command.Checkpoint> due = lessor.dueCheckpoints(now, CHECKPOINTS_MAX).stream()
                 .map(lease -> new Command.Checkpoint(lease.id(), lease.remainingTtlSeconds()))
                 .toList();
         if (!due.isEmpty()) {
             proposals.proposeInTerm(new Command.LeaseCheckpoint(due), term);
+        }
+    }
+
+    /** Fails unless the lease is gone, which its client may have caused too. */
+    private CompletableFuture<?> revoke(long id, long term) {
+        return proposals
+                .proposeInTerm(new Command.LeaseRevoke(id), term)
+                .thenRun(() -> expired.add(1))
+                .exceptionallyCompose(failure -> EtcdException.causeOf(failure) instanceof EtcdException known
+                                && known.is(EtcdError.LEASE_NOT_FOUND)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Called when a full batch is applied. If a tick has proposed another one meanwhile, that one continues. */
+    private void continueAfter(long number) {
+        if (number == batches && !isLate(clock.monotonicNanos())) {
+            revokeIfPrimary();
         }
     }
 }
