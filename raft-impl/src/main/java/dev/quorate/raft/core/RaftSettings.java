@@ -20,6 +20,8 @@ import org.apiguardian.api.API;
  * @param preVote whether a candidate requests pre-votes before it enters a new term
  * @param leaseReads whether a leader confirms reads by its leader lease, without a quorum. Relies on bounded clock
  *     drift and requires {@code checkQuorum}
+ * @param pairReads whether a leader answers a read index request at once if it forms a quorum with the requester. Does
+ *     not rely on clocks. etcd always sends heartbeats first
  * @param validateConfChanges whether the leader rejects configuration changes that conflict with the current state
  * @param stepDownOnRemoval whether a leader steps down when it is removed from the voters
  * @param asyncStorage whether log and state machine are driven by messages, see {@link Ready}
@@ -38,6 +40,7 @@ public record RaftSettings(
         boolean checkQuorum,
         boolean preVote,
         boolean leaseReads,
+        boolean pairReads,
         boolean validateConfChanges,
         boolean stepDownOnRemoval,
         boolean asyncStorage) {
@@ -83,6 +86,7 @@ public record RaftSettings(
         private boolean checkQuorum;
         private boolean preVote;
         private boolean leaseReads;
+        private boolean pairReads;
         private boolean validateConfChanges = true;
         private boolean stepDownOnRemoval;
         private boolean asyncStorage;
@@ -202,6 +206,17 @@ public record RaftSettings(
         }
 
         /**
+         * Sets {@link RaftSettings#pairReads}.
+         *
+         * @param pairReads whether it is enabled
+         * @return this
+         */
+        public Builder pairReads(boolean pairReads) {
+            this.pairReads = pairReads;
+            return this;
+        }
+
+        /**
          * Sets {@link RaftSettings#validateConfChanges}.
          *
          * @param validateConfChanges whether it is enabled
@@ -253,6 +268,7 @@ public record RaftSettings(
                     checkQuorum,
                     preVote,
                     leaseReads,
+                    pairReads,
                     validateConfChanges,
                     stepDownOnRemoval,
                     asyncStorage);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.core;
 
+import dev.quorate.raft.core.quorum.Joint;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import java.util.ArrayList;
@@ -46,13 +47,23 @@ final class ReadRequests {
     }
 
     private void confirm(Message request) {
-        if (state.settings().leaseReads()) {
+        if (state.settings().leaseReads() || (state.settings().pairReads() && isQuorumWith(request.from()))) {
             respond(request, state.log().committed());
             return;
         }
         state.reads().add(request, state.log().committed());
         state.reads().acknowledgeBySelf(state.id());
         replicator.broadcastHeartbeat();
+    }
+
+    /**
+     * Returns whether this leader and a requester are a quorum. The answer then does the work of a heartbeat: it
+     * carries the term, and the requester ignores it if it has entered a later one. If it accepts the answer, neither
+     * of the two had voted in a later term when the request was made, so no later leader existed.
+     */
+    private boolean isQuorumWith(long requester) {
+        Joint voters = state.tracker().configuration().voters();
+        return voters.committedIndex(id -> id == state.id() || id == requester ? 1 : 0) > 0;
     }
 
     /** Handles a heartbeat response, and answers the requests that it confirms. */

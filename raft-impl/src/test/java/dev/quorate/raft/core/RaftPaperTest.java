@@ -412,6 +412,54 @@ final class RaftPaperTest {
         assertThat(leader.reads).containsExactly(new Ready.ReadState(2, Bytes.utf8("r")));
     }
 
+    private static Message.Builder readOf(long requester) {
+        return Message.of(MessageType.READ_INDEX)
+                .from(requester)
+                .entries(List.of(new Entry(0, 0, EntryType.NORMAL, Bytes.utf8("r"))));
+    }
+
+    @Test
+    void leaderAnswersAtOnceOnlyIfItIsAQuorumWithTheRequester() {
+        Driver leader = new Driver(new HardState(2, 0, 1), List.of(), options -> options.pairReads(true));
+        leader.elect();
+        assertThat(leader.step(readOf(3)))
+                .as("no entry of the term is committed")
+                .isEmpty();
+        assertThat(leader.acknowledge(2, 2))
+                .extracting(Message::type)
+                .contains(MessageType.READ_INDEX_RESPONSE)
+                .doesNotContain(MessageType.HEARTBEAT);
+
+        assertThat(leader.step(readOf(2))).singleElement().satisfies(answer -> {
+            assertThat(answer.type()).isEqualTo(MessageType.READ_INDEX_RESPONSE);
+            assertThat(answer.term()).isEqualTo(3);
+            assertThat(answer.index()).isEqualTo(2);
+        });
+        assertThat(leader.step(readOf(4)))
+                .as("not a voter")
+                .extracting(Message::type)
+                .containsOnly(MessageType.HEARTBEAT);
+        leader.core.readIndex(Bytes.utf8("own"));
+        assertThat(leader.drain()).extracting(Message::type).containsOnly(MessageType.HEARTBEAT);
+        assertThat(leader.reads).isEmpty();
+    }
+
+    @Test
+    void followerIgnoresTheReadIndexOfAnEarlierTerm() {
+        node.step(append(1, 1, 1));
+        node.core.readIndex(Bytes.utf8("r"));
+        List<Entry> context = node.drain().get(0).entries();
+        node.step(vote(3, 2, 1, 1));
+
+        node.step(Message.of(MessageType.READ_INDEX_RESPONSE)
+                .from(2)
+                .term(1)
+                .index(1)
+                .entries(context));
+
+        assertThat(node.reads).isEmpty();
+    }
+
     @Test
     void thesis641_leaderLeaseConfirmsReadsImmediately() {
         Driver leader = new Driver(

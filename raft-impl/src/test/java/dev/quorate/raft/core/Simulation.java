@@ -64,6 +64,7 @@ public final class Simulation {
                     .inflightMessagesMax(4)
                     .preVote(preVote)
                     .checkQuorum(checkQuorum)
+                    .pairReads(seed % 2 == 0)
                     .stepDownOnRemoval(true)
                     .asyncStorage(true)
                     .build();
