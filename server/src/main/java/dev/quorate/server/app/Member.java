@@ -412,13 +412,12 @@ public final class Member {
      */
     public CompletableFuture<Void> publish() {
         ServiceSet set = set();
-        return CompletableFuture.anyOf(
-                        publication.bySnapshot(),
-                        set.replication
-                                .proposals()
-                                .propose(new Command.ClusterMemberAttrSet(
-                                        settings.memberId(), settings.name(), publication.clientUrls())))
-                .handle((done, failure) -> {
+        Command<?> command =
+                new Command.ClusterMemberAttrSet(settings.memberId(), settings.name(), publication.clientUrls());
+        CompletableFuture<Object> outcome = CompletableFuture.anyOf(
+                publication.bySnapshot(), set.replication.proposals().propose(command));
+        repeatIfLost(command, outcome);
+        return outcome.handle((done, failure) -> {
                     if (failure == null || isStopped()) {
                         return CompletableFuture.<Void>completedFuture(null);
                     }
@@ -435,6 +434,23 @@ public final class Member {
                     boolean alone = state.membership().members().size() == 1;
                     return alone ? setInitialClusterVersion(set) : CompletableFuture.completedFuture(null);
                 });
+    }
+
+    /**
+     * Proposes a command again twice per election timeout, until it has an outcome. Nothing reports a proposal that was
+     * lost on the way to the leader. Without a leader, it is still queued.
+     */
+    private void repeatIfLost(Command<?> command, CompletableFuture<Object> outcome) {
+        if (outcome.isDone() || state.membership().members().size() == 1) {
+            return;
+        }
+        boolean hadLeader = leaders.leaderId() != 0;
+        set().delays.afterMillis(settings.electionMillis() / 2).thenRun(() -> {
+            if (hadLeader && leaders.leaderId() != 0 && !outcome.isDone()) {
+                set().replication.proposals().propose(command).thenAccept(outcome::complete);
+            }
+            repeatIfLost(command, outcome);
+        });
     }
 
     /** Publishes other client URLs than the configured ones, like {@link #publish()}. */

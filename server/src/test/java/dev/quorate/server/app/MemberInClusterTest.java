@@ -148,6 +148,14 @@ class MemberInClusterTest {
     }
 
     @Test
+    void repeatsALostPublicationBeforeItsTimeout() {
+        CompletableFuture<Void> published = test.member.publish(); // the log drops it, and the clock stands still
+        test.log.lead(2);
+        get(published);
+        assertThat(test.membership().member(1)).isEqualTo(voter(1));
+    }
+
+    @Test
     void reportsTheCauseOfATimeout() {
         CompletableFuture<?> leaderless = put();
         test.pass(10);
