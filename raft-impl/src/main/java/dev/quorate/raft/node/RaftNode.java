@@ -163,6 +163,7 @@ public final class RaftNode implements Consensus {
                 .inflightBytesMax(Math.max(MESSAGE_BYTES_MAX, config.memory().limitBytes() / 4))
                 .checkQuorum(true)
                 .preVote(config.times().preVote())
+                .pairReads(true)
                 .asyncStorage(true)
                 .build();
     }
@@ -239,6 +240,11 @@ public final class RaftNode implements Consensus {
         } else {
             mailbox.post(listener);
         }
+    }
+
+    @Override
+    public boolean confirmsReadsAlone() {
+        return localReads;
     }
 
     @Override

@@ -92,6 +92,16 @@ public interface Consensus extends AutoCloseable {
     void readIndex(ReadIndexListener listener);
 
     /**
+     * Returns whether {@link #readIndex} currently confirms at once, so that callers gain nothing by sharing a call.
+     * Only a hint. Inexpensive.
+     *
+     * @return true for the only member of a cluster; by default false
+     */
+    default boolean confirmsReadsAlone() {
+        return false;
+    }
+
+    /**
      * Proposes a configuration change. Once committed, it is passed to the state machine of each member, which may
      * still reject it. If Raft cannot apply the change at present, the state machine receives an entry without data
      * instead.

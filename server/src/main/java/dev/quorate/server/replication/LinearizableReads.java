@@ -3,6 +3,7 @@ package dev.quorate.server.replication;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In a cluster of one member, {@link Consensus#readIndex} may confirm the read before it returns. The read then runs
  * on the thread of the caller, after that call has returned: inside the call, the thread may be processing the mailbox
  * of the Raft node, which a read would delay. The log retries lost read index requests, and gives up after the request
- * timeout.
+ * timeout. With several members, the reads of an event loop go through {@link LoopReads}.
  *
  * <p>An unexpected failure of a read, for example a storage error, stops the member. Thread-safe.
  */
@@ -43,6 +44,7 @@ public final class LinearizableReads {
     private final Metrics.Counter slow;
     private final Metrics.Counter failed;
     private final FaultHandler faults;
+    private final ThreadLocal<@Nullable LoopReads> loops = ThreadLocal.withInitial(this::readsOfThisLoop);
 
     public LinearizableReads(Consensus consensus, AppliedWaits waits, MvccStore store, Environment environment) {
         Metrics metrics = environment.metrics();
@@ -74,12 +76,22 @@ public final class LinearizableReads {
         CompletableFuture<T> response = new CompletableFuture<>();
         Attempt<T> attempt = new Attempt<>(response, read, isShort, pools.longReads());
         if (!linearizable) {
-            attempt.runOrSchedule();
+            executor.runOrSchedule(attempt);
             return response;
         }
-        consensus.readIndex(attempt);
-        attempt.readIndexReturned();
+        LoopReads loop = consensus.confirmsReadsAlone() ? null : loops.get();
+        if (loop == null) {
+            consensus.readIndex(attempt);
+            attempt.readIndexReturned();
+        } else {
+            loop.add(attempt);
+        }
         return response;
+    }
+
+    private @Nullable LoopReads readsOfThisLoop() {
+        Executor loop = EventLoops.current();
+        return loop == null ? null : new LoopReads(loop, consensus, waits, executor);
     }
 
     /** Pending read. It is also its own listener, to save allocations on the hot path. */
@@ -118,15 +130,7 @@ public final class LinearizableReads {
         void readIndexReturned() {
             caller = null;
             if (appliedInCall) {
-                runOrSchedule();
-            }
-        }
-
-        void runOrSchedule() {
-            if (isShort()) {
-                run();
-            } else {
-                executor.execute(this);
+                executor.runOrSchedule(this);
             }
         }
 

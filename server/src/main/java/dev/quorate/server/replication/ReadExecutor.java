@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.raft.spi.Consensus.DropReason;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -26,6 +27,9 @@ final class ReadExecutor {
 
         /** Fails the read because the pool is full or was shut down. */
         void reject();
+
+        /** Fails the read because its read index was not confirmed or applied. */
+        void failed(DropReason reason);
     }
 
     private final Executor shortReads;
@@ -52,15 +56,22 @@ final class ReadExecutor {
         int taken = pending.get();
         while (taken != 0) {
             for (Read read = reads.poll(); read != null; read = reads.poll()) {
-                if (!accepted) {
-                    read.reject();
-                } else if (read.isShort()) {
-                    read.run();
+                if (accepted) {
+                    runOrSchedule(read);
                 } else {
-                    execute(read);
+                    read.reject();
                 }
             }
             taken = pending.addAndGet(-taken);
+        }
+    }
+
+    /** Executes a short read on the calling thread, and any other in its own task. */
+    void runOrSchedule(Read read) {
+        if (read.isShort()) {
+            read.run();
+        } else {
+            execute(read);
         }
     }
 

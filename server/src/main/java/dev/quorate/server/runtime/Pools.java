@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  * Executors of a member, one per kind of work, so that a task never waits behind tasks of a slower kind. Each has a
  * bounded queue, and rejects tasks when that is full or the member has stopped.
  *
- * @param shortReads runs short reads that had to wait for a read index
+ * @param shortReads runs short reads that had to wait for a read index, except those of event loops
  * @param longReads runs large ranges and transactions, and signs tokens
  * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
  */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.memory.MapStorageEngine;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Thread on which a read runs, and its order relative to the Raft mailbox. */
@@ -35,6 +37,9 @@ class LinearizableReadsTest {
     private final Queue<Consensus.ReadIndexListener> pendingReadIndexes = new ArrayDeque<>();
     private final Consensus log = (Consensus) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Consensus.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("confirmsReadsAlone")) {
+                    return confirms;
+                }
                 readIndex((Consensus.ReadIndexListener) arguments[0]);
                 return null;
             });
@@ -105,6 +110,51 @@ class LinearizableReadsTest {
         assertThat(answer).isNotDone();
         shortReads.remove().run();
         assertThat(answer).isCompletedWithValue(true);
+    }
+
+    /** Runs a test on a new thread that is an event loop. The test runs the tasks of the loop. */
+    private static void onEventLoop(Consumer<Queue<Runnable>> test) {
+        Runnable body = () -> {
+            Queue<Runnable> loop = new ArrayDeque<>();
+            EventLoops.declare(loop::add);
+            loop.remove().run();
+            test.accept(loop);
+        };
+        CompletableFuture.runAsync(body, task -> new Thread(task).start()).join();
+    }
+
+    @Test
+    void readsOfOneTurnShareAReadIndexAndReturnToTheirLoop() {
+        confirms = false;
+        onEventLoop(loop -> {
+            List<CompletableFuture<Boolean>> gets = List.of(read(), read());
+            CompletableFuture<Boolean> range = reads.read(true, () -> true, () -> false);
+            loop.remove().run();
+            CompletableFuture<Boolean> later = read();
+            assertThat(pendingReadIndexes).hasSize(1);
+            loop.remove().run();
+
+            pendingReadIndexes.remove().confirmed(1);
+            assertThat(loop).as("the index is not applied").isEmpty();
+            waits.advance(1);
+            assertThat(gets).noneMatch(CompletableFuture::isDone);
+            loop.remove().run();
+            assertThat(gets).allMatch(CompletableFuture::join);
+            assertThat(range).isNotDone();
+            longReads.remove().run();
+            assertThat(range).isCompleted();
+            assertThat(shortReads).isEmpty();
+
+            assertThat(later).as("arrived after the request").isNotDone();
+            pendingReadIndexes.remove().failed(Consensus.DropReason.TIMEOUT);
+            assertThat(later).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void theOnlyMemberDoesNotDeferTheReadsOfALoop() {
+        waits.advance(1);
+        onEventLoop(loop -> assertThat(read()).isCompletedWithValue(true));
     }
 
     @Test

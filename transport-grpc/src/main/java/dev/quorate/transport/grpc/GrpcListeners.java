@@ -6,6 +6,7 @@ import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
@@ -179,6 +180,7 @@ final class GrpcListeners implements ApiTransport.Running {
         int number = 1;
         for (EventExecutor loop : loops) {
             ReplyQueue.open(loop, guard);
+            EventLoops.declare(loop);
             stalls.watch("event_loop_" + number++, loop);
         }
     }
