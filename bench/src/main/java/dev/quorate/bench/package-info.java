@@ -3,7 +3,7 @@
  * Benchmarks, which are run manually by {@code dev/bench}.
  *
  * <p>Starting points: {@link dev.quorate.bench.IndexBenchmark} measures the speed of the key index,
- * {@link dev.quorate.bench.IndexMemory} its memory, {@link dev.quorate.bench.RestoreTime} the time of a restart.
+ * {@link dev.quorate.bench.IndexMemory} its memory.
  *
  * <p>The build does not run them, and no test depends on their results.
  */
