@@ -49,7 +49,7 @@ import sys
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -203,8 +203,10 @@ def spawn(argv: list[str], **options: Any) -> subprocess.Popen[str]:  # noqa: AN
     return LIVE.setdefault(child.pid, child)
 
 
-def call(argv: list[str], limit: float, env: dict[str, str], stdin: str | None = "") -> tuple[int, str, str, float]:
-    """Runs a command to its end: exit status, stdout, stderr, CPU seconds."""
+def call(
+    argv: list[str], limit: float, env: dict[str, str], stdin: str | None = "", servers: Sequence[int] = ()
+) -> tuple[int, str, str, float]:
+    """Runs a command to its end, or kills it if one of `servers` ends: exit status, stdout, stderr, CPU seconds."""
     pipes, before = (
         dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE),
         resource.getrusage(resource.RUSAGE_CHILDREN),
@@ -216,6 +218,8 @@ def call(argv: list[str], limit: float, env: dict[str, str], stdin: str | None =
         except subprocess.TimeoutExpired:
             stdin = None
             pause(0)
+            if any(os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) for pid in servers):
+                send(signal.SIGKILL, [child.pid])
             if time.monotonic() > deadline:
                 stop([child.pid])
                 raise Failure(f"not finished within {limit:.0f} s: {shlex.join(argv)}") from None
@@ -234,16 +238,16 @@ def running(pids: list[int]) -> set[int]:
     return {group for _, group, _, ended in processes() if not ended} & set(pids)
 
 
-def stop(pids: list[int]) -> None:
-    """Ends the groups with SIGTERM, then with SIGKILL, and reaps their leaders."""
-    for number, grace in ((signal.SIGTERM, 2), (signal.SIGKILL, 10)):
-        deadline = time.monotonic() + grace
+def stop(pids: list[int], grace: float = 2) -> None:
+    """Ends the groups with SIGTERM, after `grace` seconds with SIGKILL, and reaps their leaders."""
+    for number, limit in ((signal.SIGTERM, grace), (signal.SIGKILL, 10)):
+        deadline = time.monotonic() + limit
         send(number, pids)
         send(signal.SIGCONT, pids)
         while running(pids) and time.monotonic() < deadline:
             time.sleep(0.02)
     for pid in LIVE.keys() & set(pids):
-        LIVE.pop(pid).poll()
+        LIVE.pop(pid).wait()  # the other threads of a process end after its first
 
 
 # ---- servers
@@ -267,8 +271,10 @@ class Cluster:
         self.endpoints = ",".join(f"127.0.0.1:{client}" for client, _ in self.ports)
         self.pids: list[int] = []
 
-    def start(self) -> None:
-        (self.root / "data").mkdir(parents=True)
+    def launch(self) -> None:
+        """Starts the members, on their data if they have run before."""
+        self.pids = []
+        (self.root / "data").mkdir(parents=True, exist_ok=True)
         for port in (port for pair in self.ports for port in pair):
             socket.create_server(("127.0.0.1", port)).close()  # fails if it is taken
         members = {
@@ -293,7 +299,6 @@ class Cluster:
                     argv, env=self.command[0], cwd=self.root, stdin=subprocess.DEVNULL, stdout=log, stderr=log
                 )
                 self.pids.append(child.pid)
-        self.await_ready()
 
     def failure(self, text: str) -> Failure:
         logs = "".join(log.read_text(errors="replace")[-800:] for log in sorted(self.root.glob("*.log")))
@@ -397,7 +402,7 @@ def drive(cluster: Cluster, arguments: list[str]) -> tuple[list[Figures], float]
     """The load tool's reports and its CPU seconds."""
     env, program = cluster.options.bench
     argv = [*program, f"--endpoints={cluster.endpoints}", "--precise", *arguments]
-    code, out, err, cpu = call(argv, RUN_LIMIT, env)
+    code, out, err, cpu = call(argv, RUN_LIMIT, env, servers=cluster.pids)
     if code:
         raise cluster.failure(f"made the load tool end with {code}: {err.strip()[-300:]}")
     return parse_reports(out), cpu
@@ -464,7 +469,8 @@ def compare(name: str, options: argparse.Namespace, root: Path) -> Figures:
         for side, command, port in (("A", options.a, options.base_port), ("B", options.b, options.base_port + 10)):
             cluster = Cluster(side, command, port, root / f"{name}-{side}", options)
             sides.append(cluster)
-            cluster.start()
+            cluster.launch()
+            cluster.await_ready()
             if load.preload:
                 drive(cluster, FILL.arguments(FILL.total))
                 cluster.preload()
