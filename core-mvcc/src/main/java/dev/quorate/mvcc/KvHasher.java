@@ -14,66 +14,59 @@ import java.util.zip.CRC32C;
  * same compacted records yet. Source: etcd v3.7.1, {@code server/storage/mvcc/hash.go}.
  */
 final class KvHasher {
+    /** The CRC before the first record: that of the name of the bucket. */
+    static final int START =
+            Digest.ofRow(Bytes.utf8(Buckets.KEY.name()), Bytes.EMPTY).crc();
+
+    /** Includes the empty key, which a restore with etcdutl and {@code --bump-revision} adds. */
+    static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, KeyRange.FROM_KEY);
+
     private final CRC32C crc = new CRC32C();
     private final long compactRevision;
-    private final long revision;
-    private final VersionIndex.View index;
-    private final boolean skipsUnneeded;
-    private final Version version = new Version();
+    private long length;
 
-    /**
-     * Creates a hasher.
-     *
-     * @param compactRevision up to this revision, only the records are hashed that a read at {@code revision} needs
-     * @param revision last revision to hash
-     * @param index finds the records that such a read needs
-     * @param skipsUnneeded whether to skip records that are not needed. As in etcd, nothing is skipped if the set of
-     *     needed records is empty. Tombstones at {@code revision} count as needed only during a compaction.
-     */
-    KvHasher(long compactRevision, long revision, VersionIndex.View index, boolean skipsUnneeded) {
+    KvHasher(long compactRevision) {
         this.compactRevision = compactRevision;
-        this.revision = revision;
-        this.index = index;
-        this.skipsUnneeded = skipsUnneeded;
-        update(Bytes.utf8(Buckets.KEY.name()));
     }
 
-    /**
-     * Returns whether any key exists at a revision. This includes the empty key, which a restore with etcdutl and
-     * {@code --bump-revision} adds.
-     */
+    /** Returns whether any key exists at a revision. */
     static boolean anyKey(VersionIndex.View index, long revision) {
-        return revision > 0 && index.count(new KeyRange(Bytes.EMPTY, KeyRange.FROM_KEY), revision) > 0;
+        boolean[] found = {false};
+        if (revision > 0) {
+            index.scan(ALL_KEYS, revision, (key, offset, length, version) -> {
+                found[0] = true;
+                return false;
+            });
+        }
+        return found[0];
     }
 
-    void add(Bytes key, Bytes value) {
-        long main = RevisionKeys.main(key);
-        if (main > revision) {
-            return;
-        }
-        boolean tombstone = RevisionKeys.isTombstone(key);
-        if (main <= compactRevision && skipsUnneeded && !isNeeded(key, value, tombstone)) {
-            return;
-        }
-        if (tombstone && main == compactRevision) {
-            return;
-        }
-        update(key);
-        update(value);
-    }
-
-    private boolean isNeeded(Bytes key, Bytes value, boolean tombstone) {
-        return !tombstone
+    /** Returns whether a read at a revision needs a record. If so, {@code version} receives its version. */
+    static boolean isNeeded(VersionIndex.View index, long revision, Bytes key, Bytes value, Version version) {
+        return !RevisionKeys.isTombstone(key)
                 && index.find(RecordCodec.key(value), revision, version)
                 && version.main() == RevisionKeys.main(key)
                 && version.sub() == RevisionKeys.sub(key);
     }
 
-    int hash() {
-        return (int) crc.getValue();
+    /**
+     * Adds the next record.
+     *
+     * @param needed whether a read at the last revision of the hash needs the record; matters only up to the compact
+     *     revision. As in etcd, all records count as needed if none is. Tombstones at the last revision prevent that
+     *     only during a compaction.
+     */
+    void add(Bytes key, Bytes value, boolean needed) {
+        long main = RevisionKeys.main(key);
+        if (main > compactRevision || (needed && !(main == compactRevision && RevisionKeys.isTombstone(key)))) {
+            crc.update(key.sharedArray(), key.sharedOffset(), key.length());
+            crc.update(value.sharedArray(), value.sharedOffset(), value.length());
+            length += key.length() + value.length();
+        }
     }
 
-    private void update(Bytes bytes) {
-        crc.update(bytes.sharedArray(), bytes.sharedOffset(), bytes.length());
+    /** Returns the digest of the added records. The hash is this digest after {@link #START}. */
+    Digest digest() {
+        return Digest.of((int) crc.getValue(), length);
     }
 }

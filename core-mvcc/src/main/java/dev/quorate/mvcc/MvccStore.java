@@ -40,7 +40,7 @@ public final class MvccStore {
     private static final int DELETION_KEY_COPIES = 5;
 
     private final StorageEngine engine;
-    private final HashCache hashCache = new HashCache();
+    private final CompactionHashes compactionHashes;
     private final StoreHasher hashes;
     private final MvccWriter writer;
     private volatile PublishedView published;
@@ -55,7 +55,8 @@ public final class MvccStore {
 
     private MvccStore(StorageEngine engine, LeaseAttachments leases) {
         this.engine = engine;
-        hashes = new StoreHasher(this, hashCache);
+        compactionHashes = new CompactionHashes(engine);
+        hashes = new StoreHasher(this, compactionHashes);
         Loaded loaded = load(leases, 0);
         published = loaded.view();
         writer = new MvccWriter(this, leases, loaded);
@@ -77,7 +78,7 @@ public final class MvccStore {
         long last = loader.run(engine);
         loader.attach(leases);
         recordBytesMax = loader.recordBytesMax();
-        Compactions compactions = new Compactions(engine, index, this::publishedView, hashCache);
+        Compactions compactions = new Compactions(engine, index, this::publishedView, compactionHashes);
         // If the newest records were compacted, the revision follows from the compactions.
         long compact = Math.max(compactions.finishedRevision(), compactions.scheduledRevision());
         long revision = Math.max(last, compact);
@@ -94,6 +95,7 @@ public final class MvccStore {
      * @return the new contents, already published
      */
     Loaded replace(Runnable change, LeaseAttachments leases) {
+        compactionHashes.complete(); // while their records exist
         CompletableFuture<Void> done = new CompletableFuture<>();
         readable = done;
         try {
@@ -317,7 +319,7 @@ public final class MvccStore {
 
     /**
      * Returns the hashes of the last ten compactions since the start. Each one covers the records as they were before
-     * its compaction, up to the compacted revision.
+     * its compaction, up to the compacted revision. Does not read storage, and so leaves out deferred hashes.
      *
      * @return the hashes, by ascending revision
      */

@@ -358,11 +358,23 @@ public final class MvccWriter {
     }
 
     /**
-     * Processes a bounded number of records of a compaction. The caller must write the batch to the engine before the
-     * next call. The last step also compacts the index, which becomes visible to readers at the next {@link #publish}.
+     * Returns the task that finds the records for the next {@link #compactionStep}. Any thread may run it beside the
+     * writer, after the previous step is written and before the next one. It can take long.
+     *
+     * @param limit number of records to find
+     * @param defersHash whether the hash of the compaction may be completed when it is requested. The compaction then
+     *     reads only the records since the previous one.
+     */
+    public Runnable compactionScan(int limit, boolean defersHash) {
+        return compactions.scan(limit, defersHash);
+    }
+
+    /**
+     * Removes the records that {@link #compactionScan} has found. The caller must write the batch to the engine before
+     * the next call. The last steps compact the index, which becomes visible to readers at the next {@link #publish}.
      *
      * @param target receives the deletions, and finally the revision of the finished compaction
-     * @param limit maximum number of records to process
+     * @param limit maximum number of keys to remove from the index
      * @return whether there is more to do
      */
     public boolean compactionStep(WriteBatch target, int limit) {

@@ -10,7 +10,9 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.mvcc.index.MissingRecordException;
+import dev.quorate.mvcc.index.VersionIndex.Version;
 import dev.quorate.schema.Buckets;
+import dev.quorate.schema.RevisionKeys;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -21,15 +23,15 @@ final class StoreHasher {
     private static final Set<Bytes> EXCLUDED = Set.of(Buckets.CONSISTENT_INDEX, Buckets.TERM, Buckets.STORAGE_VERSION);
 
     private final MvccStore store;
-    private final HashCache cache;
+    private final CompactionHashes cache;
 
-    StoreHasher(MvccStore store, HashCache cache) {
+    StoreHasher(MvccStore store, CompactionHashes cache) {
         this.store = store;
         this.cache = cache;
     }
 
     HashKvResponse hashKv(long revision) {
-        HashCache.Hash cached = cache.find(revision);
+        CompactionHashes.Hash cached = cache.find(revision);
         if (cached != null) {
             return response(store.revision(), cached);
         }
@@ -55,22 +57,30 @@ final class StoreHasher {
             if (store.compactRevision() != view.compactRevision()) {
                 throw new MissingRecordException(view.compactRevision(), 0); // compacted before the cursor was opened
             }
-            KvHasher hasher =
-                    new KvHasher(view.compactRevision(), upTo, view.index(), KvHasher.anyKey(view.index(), upTo));
+            KvHasher hasher = new KvHasher(view.compactRevision());
+            boolean skipsUnneeded = KvHasher.anyKey(view.index(), upTo);
+            Version version = new Version();
             while (cursor.next()) {
-                hasher.add(cursor.key(), cursor.value());
+                Bytes key = cursor.key();
+                if (RevisionKeys.main(key) > upTo) {
+                    break;
+                }
+                Bytes value = cursor.value();
+                boolean mayBeDead = skipsUnneeded && RevisionKeys.main(key) <= view.compactRevision();
+                hasher.add(key, value, !mayBeDead || KvHasher.isNeeded(view.index(), upTo, key, value, version));
             }
-            return response(view.revision(), new HashCache.Hash(hasher.hash(), view.compactRevision(), upTo));
+            int hash = hasher.digest().after(KvHasher.START);
+            return response(view.revision(), new CompactionHashes.Hash(hash, view.compactRevision(), upTo));
         }
     }
 
-    private static HashKvResponse response(long revision, HashCache.Hash hash) {
+    private static HashKvResponse response(long revision, CompactionHashes.Hash hash) {
         return new HashKvResponse(
                 ResponseHeader.ofRevision(revision), hash.hash(), hash.compactRevision(), hash.revision());
     }
 
     List<HashKvResponse> ofCompactions() {
-        return cache.all().stream()
+        return cache.completed().stream()
                 .map(hash -> response(store.revision(), hash))
                 .toList();
     }

@@ -117,8 +117,9 @@ class MvccStoreTest {
         assertThat(rows()).isEqualTo(20);
         assertThat(fixture.compactStep(5)).isTrue();
         assertThat(rows()).isEqualTo(15);
-        assertThat(fixture.compactStep(100)).isFalse();
+        assertThat(fixture.compactStep(100)).isTrue();
         assertThat(rows()).isEqualTo(7);
+        assertThat(fixture.compactStep(100)).isFalse();
         assertThat(fixture.engine.get(Buckets.META, Buckets.FINISHED_COMPACT_REVISION))
                 .isEqualTo(RevisionKeys.of(15, 0));
         assertThat(fixture.store.writer().compactedRevision()).isEqualTo(15);

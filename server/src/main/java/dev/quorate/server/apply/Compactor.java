@@ -4,7 +4,11 @@ package dev.quorate.server.apply;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccWriter;
+import dev.quorate.server.config.CompactionConfig;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Removes the rows of compacted revisions from storage. Each step removes a few rows between two batches of entries, so
- * that writes are delayed only briefly. A storage failure stops the member.
+ * Removes the rows of compacted revisions from storage. Each step finds some rows on the maintenance pool, without a
+ * lock, and deletes them between two batches of entries. So writes are delayed only briefly. A storage failure stops
+ * the member.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/storage/mvcc/kvstore_compaction.go}.
  */
@@ -22,8 +27,12 @@ import org.slf4j.Logger;
 public final class Compactor {
     private static final Logger LOG = Logs.of(Compactor.class);
 
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final MvccWriter writer;
     private final ScheduledExecutorService timer;
+    private final Executor pool;
+    private final boolean defersHashes;
     private final int stepRows;
     private final long pauseNanos;
     private final CompactionTimes times;
@@ -37,11 +46,20 @@ public final class Compactor {
         boolean run(Consumer<WriteBatch> change);
     }
 
-    Compactor(MvccWriter writer, ScheduledExecutorService timer, int stepRows, long pauseNanos, CompactionTimes times) {
+    /** @param defersHashes false if the hash of each compaction will be requested */
+    Compactor(
+            MvccWriter writer,
+            ScheduledExecutorService timer,
+            Executor pool,
+            CompactionConfig config,
+            boolean defersHashes,
+            CompactionTimes times) {
         this.writer = writer;
         this.timer = timer;
-        this.stepRows = stepRows;
-        this.pauseNanos = pauseNanos;
+        this.pool = pool;
+        this.stepRows = config.batchLimit();
+        this.pauseNanos = config.batchPause().toNanos();
+        this.defersHashes = defersHashes;
         this.times = times;
     }
 
@@ -63,35 +81,49 @@ public final class Compactor {
             running = true;
             idle = new CompletableFuture<>();
         }
-        timer.execute(this::step);
+        after(0, this::step);
+    }
+
+    private void after(long delayNanos, Runnable task) {
+        try {
+            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // The member has stopped. It resumes the compaction at its next start.
+        }
     }
 
     private void step() {
-        ExclusiveWrites available = writes;
-        if (available == null) {
-            return;
-        }
-        boolean[] more = {true}; // if the applier is installing a snapshot, the step is retried
-        available.run(batch -> more[0] = removeBatch(batch));
-        if (more[0]) {
-            timer.schedule(this::step, pauseNanos, TimeUnit.NANOSECONDS);
+        if (!Objects.requireNonNull(writes).run(this::removeBatch)) {
+            after(RETRY_NANOS, this::step); // the applier is installing a snapshot
         }
     }
 
     /**
-     * Removes some rows. Returns whether more rows remain. Runs under the lock of the applier, so that it cannot miss a
-     * compaction that is applied at the same time.
+     * Removes the rows that the last scan has found. Runs under the lock of the applier, so that it cannot miss a
+     * compaction that is applied at the same time. The tasks that it gives to the timer run after the batch is written.
      */
-    private boolean removeBatch(WriteBatch batch) {
-        boolean pending = writer.compactionPending();
-        if (pending) {
+    private void removeBatch(WriteBatch batch) {
+        if (writer.compactionPending()) {
             compact(batch);
         }
-        boolean more = pending && writer.compactionPending();
-        if (!more) {
+        if (writer.compactionPending()) {
+            Runnable scan = writer.compactionScan(stepRows, defersHashes);
+            after(batch.size() == 0 ? 0 : pauseNanos, () -> submit(scan));
+        } else {
             finish();
         }
-        return more;
+    }
+
+    /** Even if the scan has no work, the change of threads lets a waiting apply thread take its lock. */
+    private void submit(Runnable scan) {
+        try {
+            pool.execute(() -> {
+                scan.run();
+                after(0, this::step);
+            });
+        } catch (RejectedExecutionException e) {
+            after(RETRY_NANOS, () -> submit(scan));
+        }
     }
 
     private void compact(WriteBatch batch) {
@@ -109,13 +141,10 @@ public final class Compactor {
         }
     }
 
-    private void finish() {
-        CompletableFuture<Void> done;
-        synchronized (this) {
-            running = false;
-            done = idle;
-        }
-        timer.execute(() -> done.complete(null)); // runs after the current batch is written
+    private synchronized void finish() {
+        running = false;
+        CompletableFuture<Void> done = idle;
+        after(0, () -> done.complete(null));
     }
 
     /** Completes when all rows of compacted revisions are removed. The removal may not be durable yet. */

@@ -44,8 +44,13 @@ public record KeyStoreSupport(
                 new Compactor(
                         store.writer(),
                         environment.timer(),
-                        settings.config().service().compaction().batchLimit(),
-                        settings.config().service().compaction().batchPause().toNanos(),
+                        environment.pools().maintenance(),
+                        settings.config().service().compaction(),
+                        settings.config()
+                                .maintenance()
+                                .corruption()
+                                .compactionInterval()
+                                .isZero(),
                         new CompactionTimes(environment.clock(), environment.metrics())),
                 new OperationCounts(environment.metrics()),
                 new RequestTimes(

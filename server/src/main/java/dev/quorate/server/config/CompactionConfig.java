@@ -14,8 +14,8 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit, Duration batchPause) {
-    /** Defaults of etcd. */
-    public static final CompactionConfig DEFAULTS = new CompactionConfig(Mode.PERIODIC, 0, 1000, Duration.ofMillis(10));
+    /** Defaults of etcd, but without its pause of 10 ms. */
+    public static final CompactionConfig DEFAULTS = new CompactionConfig(Mode.PERIODIC, 0, 1000, Duration.ZERO);
 
     /** Unit of the retention. */
     public enum Mode {

@@ -10,7 +10,8 @@ import org.apiguardian.api.API;
  *
  * @param shortReads runs short reads that had to wait for a read index, except those of event loops
  * @param longReads runs large ranges and transactions, and signs tokens
- * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
+ * @param maintenance runs tasks that read or write the whole store: hashes, compactions, defragmentation, snapshots and
+ *     flushes
  */
 @API(status = API.Status.INTERNAL)
 public record Pools(Executor shortReads, Executor longReads, Executor maintenance) {}

@@ -16,7 +16,6 @@ import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
-import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.replication.LeaderCalls;
 import dev.quorate.server.runtime.CountedMetrics;
@@ -31,7 +30,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -168,8 +166,7 @@ public final class TestMember implements AutoCloseable {
                 .withName("m1")
                 .withClients(clients -> clients.withAdvertiseUrls(List.of("http://m1:2379")))
                 .withConsensus(consensus -> consensus.withHeartbeatMillis(10).withElectionMillis(ELECTION_MILLIS))
-                .withService(service -> service.withRequestBytesMax(1 << 20)
-                        .withCompaction(CompactionConfig.DEFAULTS.withBatchPause(Duration.ZERO)));
+                .withService(service -> service.withRequestBytesMax(1 << 20));
         return new MemberSettings(0xC, ID, change.apply(config));
     }
 

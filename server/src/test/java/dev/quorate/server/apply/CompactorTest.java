@@ -14,11 +14,14 @@ import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.runtime.CountedMetrics;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ class CompactorTest {
     private static final Bytes KEY = Bytes.utf8("key");
     private static final int REVISIONS = 5;
     private static final int ROWS_PER_STEP = 2;
+    private static final long PAUSE_NANOS = 7;
 
     private static final Clock CLOCK = new Clock() {
         @Override
@@ -46,16 +50,31 @@ class CompactorTest {
     private final MvccWriter writer =
             MvccStore.open(engine, LeaseAttachments.NONE).writer();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private int pauses;
     private final ScheduledExecutorService timer = (ScheduledExecutorService) Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {ScheduledExecutorService.class},
             (proxy, method, arguments) -> {
                 tasks.add((Runnable) arguments[0]);
+                pauses += arguments[1].equals(PAUSE_NANOS) ? 1 : 0;
                 return null;
             });
-    private final Compactor compactor =
-            new Compactor(writer, timer, ROWS_PER_STEP, 0, new CompactionTimes(CLOCK, metrics));
+    private final Compactor compactor = new Compactor(
+            writer,
+            timer,
+            this::onPool,
+            CompactionConfig.DEFAULTS.withBatchLimit(ROWS_PER_STEP).withBatchPause(Duration.ofNanos(PAUSE_NANOS)),
+            true,
+            new CompactionTimes(CLOCK, metrics));
     private boolean installing;
+    private boolean poolFull;
+
+    private void onPool(Runnable task) {
+        if (poolFull) {
+            throw new RejectedExecutionException();
+        }
+        task.run();
+    }
 
     private boolean write(Consumer<WriteBatch> change) {
         if (installing) {
@@ -103,12 +122,15 @@ class CompactorTest {
         applyCompaction();
         compactor.schedule();
         CompletableFuture<Void> done = compactor.whenDone();
-        tasks.remove().run();
-        assertThat(rows()).isBetween(REVISIONS - ROWS_PER_STEP, REVISIONS - 1);
+        while (rows() == REVISIONS) {
+            tasks.remove().run();
+        }
+        assertThat(rows()).isEqualTo(REVISIONS - ROWS_PER_STEP);
         assertThat(done).isNotDone();
         runAll();
         assertThat(rows()).isOne();
         assertThat(done).isCompleted();
+        assertThat(pauses).isEqualTo((REVISIONS - 1) / ROWS_PER_STEP);
         assertThat(metrics.value("etcd_debugging_mvcc_db_compaction_keys_total"))
                 .isEqualTo(REVISIONS - 1);
         assertThat(metrics.value("etcd_debugging_mvcc_db_compaction_last")).isEqualTo(5);
@@ -125,6 +147,19 @@ class CompactorTest {
         assertThat(compactor.whenDone()).isNotDone();
         assertThat(rows()).isEqualTo(REVISIONS);
         installing = false;
+        runAll();
+        assertThat(rows()).isOne();
+    }
+
+    @Test
+    void retriesWhileThePoolIsFull() {
+        applyCompaction();
+        poolFull = true;
+        compactor.start(this::write);
+        for (int i = 0; i < 5; i++) {
+            tasks.remove().run();
+        }
+        poolFull = false;
         runAll();
         assertThat(rows()).isOne();
     }

@@ -233,7 +233,7 @@ public final class MemberFlags {
                 .withAutoRetention(retention.isGiven() ? retention(text, byRevision) : now.autoRetention())
                 .withBatchLimit(batch == 0 ? now.batchLimit() : batch)
                 .withBatchPause(unlessZero(
-                        in.flag("compaction-sleep-interval", "Pause between two batches; 0 for the default."),
+                        in.flag("compaction-sleep-interval", "Pause after each batch of deletions."),
                         now.batchPause()));
     }
 
