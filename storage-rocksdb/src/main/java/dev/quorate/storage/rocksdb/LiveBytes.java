@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  * Measures how batches change the total length of the keys and values of all rows. RocksDB does not know it: it finds
  * out that a row was replaced or deleted only when it merges tables.
  *
- * <p>A change costs one lookup, except for a key after the last one of its bucket, such as a new revision. Not
- * thread-safe.
+ * <p>A change costs one lookup, except for a key after the last one of its bucket, such as a new revision, and for
+ * the row that was replaced last, such as the applied index in each batch. Not thread-safe.
  */
 final class LiveBytes implements WriteBatch.Visitor {
     private final StorageReader store;
     private final @Nullable Bytes[] lastKeys = new Bytes[256]; // upper bounds by bucket; null until first needed
     private final byte[] unused = new byte[1];
     private Map<Row, Integer> lengths = new HashMap<>(); // of the values that the batch has set; -1 if deleted
+    private @Nullable Row replaced; // the last row that was not appended
+    private int replacedLength;
     private long growth;
     private boolean appendsOnly;
 
@@ -55,15 +57,22 @@ final class LiveBytes implements WriteBatch.Visitor {
     }
 
     private void change(Bucket bucket, Bytes key, int length) {
-        Integer inBatch = lengths.put(new Row(bucket.number(), key), length);
+        Row row = new Row(bucket.number(), key);
+        Integer inBatch = lengths.put(row, length);
         int before = -1;
         if (key.compareTo(lastKey(bucket)) > 0) {
             lastKeys[bucket.number()] = Bytes.wrap(key.toArray());
         } else {
             appendsOnly = false;
-            before = inBatch != null
-                    ? inBatch
-                    : store.read(bucket, key.sharedArray(), key.sharedOffset(), key.length(), unused, 0);
+            if (row.equals(replaced)) {
+                before = replacedLength;
+            } else {
+                before = inBatch != null
+                        ? inBatch
+                        : store.read(bucket, key.sharedArray(), key.sharedOffset(), key.length(), unused, 0);
+                replaced = new Row(bucket.number(), Bytes.wrap(key.toArray()));
+            }
+            replacedLength = length;
         }
         growth += rowBytes(key, length) - rowBytes(key, before);
     }
