@@ -82,6 +82,9 @@ public final class WatchHub implements Watches {
 
     private long streamsOpened;
 
+    /** Whether there are streams. Also read without the lock. */
+    private volatile boolean watched;
+
     /** Whether {@link #onWork} is due when the lock is released. */
     private boolean workDue;
 
@@ -137,6 +140,7 @@ public final class WatchHub implements Watches {
                     number,
                     settings.progressNanos() + jitter);
             streams.add(stream);
+            watched = true;
             return stream;
         }
     }
@@ -151,6 +155,26 @@ public final class WatchHub implements Watches {
             deliver(revision);
         }
         runCallbacks();
+    }
+
+    /**
+     * Counts all revisions up to one as delivered if no stream is open. Any thread may call it.
+     *
+     * @param revision a published revision
+     * @return false if its changes must be passed to {@link #onCommitted}
+     */
+    public boolean skipIfUnwatched(long revision) {
+        if (watched) {
+            return false; // does not wait for the lock during a delivery
+        }
+        synchronized (lock) {
+            if (watched || deliveredRevision != acceptedRevision) {
+                return false;
+            }
+            acceptedRevision = Math.max(acceptedRevision, revision);
+            deliveredRevision = acceptedRevision;
+            return true;
+        }
     }
 
     private void deliver(RevisionChanges changes) {
@@ -492,6 +516,7 @@ public final class WatchHub implements Watches {
                 }
                 stream.closed = true;
                 streams.remove(stream);
+                watched = !streams.isEmpty();
                 awaitingProgress.remove(stream);
                 lagging.remove(stream);
                 // If one removal fails, remove the remaining watchers anyway: the hub would serve them forever.

@@ -57,7 +57,11 @@ public final class WatchDispatcher implements Runnable, Executor {
         return hub;
     }
 
+    /** Queues the changes of one revision or more. Does not wake the dispatcher while no stream is open. */
     public void offer(List<RevisionChanges> changes) {
+        if (hub.skipIfUnwatched(changes.get(changes.size() - 1).revision())) {
+            return;
+        }
         boolean first;
         synchronized (this) {
             first = queue.isEmpty();

@@ -36,6 +36,29 @@ class WatchDispatcherTest {
         assertThat(storageCallsToDeliver(stream, 1)).isZero();
     }
 
+    @Test
+    void sleepsWithoutStreamsAndServesALaterOneFromStorage() {
+        test.log.lead(1);
+        test.member.dispatchWatchEvents();
+        long skipped =
+                get(test.services().kv().put(PutRequest.of(KEY, KEY))).header().revision();
+        assertThat(test.member.dispatchWatchEvents()).isFalse();
+
+        WatchStream stream = test.services().watches().open(() -> {});
+        stream.create(WatchCreateRequest.of(KeyRange.single(KEY)).from(skipped));
+        test.member.dispatchWatchEvents();
+        assertThat(revisions(stream)).containsExactly(skipped);
+        assertThat(storageCallsToDeliver(stream, 0)).isZero();
+    }
+
+    private static List<Long> revisions(WatchStream stream) {
+        List<Long> revisions = new ArrayList<>();
+        for (WatchResponse response = stream.poll(); response != null; response = stream.poll()) {
+            response.events().forEach(event -> revisions.add(event.kv().modRevision()));
+        }
+        return revisions;
+    }
+
     /** Writes the key before and after large values while the dispatcher pauses. Checks that both events arrive. */
     private long storageCallsToDeliver(WatchStream stream, int largeValues) {
         long first =
@@ -47,11 +70,7 @@ class WatchDispatcherTest {
         long before = test.storageCalls.get();
         test.member.dispatchWatchEvents();
         long calls = test.storageCalls.get() - before;
-        List<Long> revisions = new ArrayList<>();
-        for (WatchResponse response = stream.poll(); response != null; response = stream.poll()) {
-            response.events().forEach(event -> revisions.add(event.kv().modRevision()));
-        }
-        assertThat(revisions).containsExactly(first, first + largeValues + 1);
+        assertThat(revisions(stream)).containsExactly(first, first + largeValues + 1);
         return calls;
     }
 }

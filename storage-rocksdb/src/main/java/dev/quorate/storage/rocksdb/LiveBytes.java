@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Measures how batches change the total length of the keys and values of all rows. RocksDB does not know it: it finds
  * out that a row was replaced or deleted only when it merges tables.
  *
- * <p>A change costs one lookup, except for a key after the last one of its bucket, such as a new revision, and for
- * the row that was replaced last, such as the applied index in each batch. Not thread-safe.
+ * <p>A change costs one lookup, except for a key after the last one of its bucket, such as a new revision, and for the
+ * row that was replaced last, such as the applied index in each batch. Not thread-safe.
  */
 final class LiveBytes implements WriteBatch.Visitor {
     private final StorageReader store;
