@@ -2,20 +2,22 @@
 package dev.quorate.transport.grpc;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.util.concurrent.FastThreadLocal;
-import java.util.ArrayList;
-import java.util.List;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the acknowledgement of a ping until the next write, so that both go out together.
+ * Slows the acknowledgements of pings that follow each other closely.
  *
- * <p>Clients of grpc-go send a ping for each response, to estimate the bandwidth. If the server acknowledged it
- * immediately, the number of packets and system calls per request would double. Without another write, the
- * acknowledgement is sent after {@link #DELAY_MILLIS}.
+ * <p>To estimate the bandwidth, clients of grpc-go send a ping with the first response after each acknowledgement.
+ * Immediate acknowledgements would double the packets and system calls of a request. So the next one is held until
+ * {@link #INTERVAL_NANOS} have passed, or until so much is sent that the estimate matters. A single ping never waits.
  *
  * <p>Also closes connections of clients that ping too often, after the same number of pings as grpc-go. The check of
  * grpc-java counts the first ping of a connection too, so it would close them earlier.
@@ -24,12 +26,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Source: grpc-go v1.82.1, {@code internal/transport/http2_server.go}, {@code handlePing}.
  */
-final class PingAckDelay extends ChannelDuplexHandler {
-    private static final long DELAY_MILLIS = 5;
+final class PingAckDelay extends ChannelOutboundHandlerAdapter {
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Half of the smallest window of a client, which grows only if two thirds of it are in flight. */
+    private static final int BULK_BYTES = 32 << 10;
 
     private static final int FRAME_BYTES = 9 + 8;
-    private static final int TYPE_PING = 6;
-    private static final int FLAG_ACK = 1;
 
     /** Number of pings below the minimum interval that grpc-go tolerates. */
     private static final int EARLY_PINGS_MAX = 2;
@@ -46,17 +48,13 @@ final class PingAckDelay extends ChannelDuplexHandler {
         void refusePings(ChannelHandlerContext context);
     }
 
-    /** Pending acknowledgements of each event loop, which share one timer. */
-    private static final FastThreadLocal<PendingAcks> PENDING_ACKS = new FastThreadLocal<>() {
-        @Override
-        protected PendingAcks initialValue() {
-            return new PendingAcks();
-        }
-    };
+    private record Ack(ByteBuf frame, ChannelPromise promise, Future<?> timer) {}
 
-    private boolean ackPending; // an acknowledgement is written but not flushed
-    private boolean dataPending; // other data is written but not flushed
-    private boolean scheduled;
+    private @Nullable Ack held;
+    private long lastAckNanos;
+    private long bytesSinceAck = BULK_BYTES;
+    /** Bytes that are missing of the current frame. Netty writes a frame in parts, but never divides its head. */
+    private int frameRest;
 
     private final Connection connection;
     private final long pingMinNanos;
@@ -77,20 +75,62 @@ final class PingAckDelay extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        boolean ack = isPingAck(message);
-        context.write(message, promise);
-        if (ack) {
-            ackPending = true;
-            countPing(context);
+        if (!(message instanceof ByteBuf bytes)) {
+            context.write(message, promise);
+        } else if (frameRest == 0 && isPingAck(bytes)) {
+            acknowledge(context, bytes, promise);
         } else {
-            dataPending = true;
             active = true;
+            follow(bytes);
+            context.write(bytes, promise);
         }
     }
 
-    /** Called after the acknowledgement of a ping was written: even the ping that ends the connection gets one. */
-    private void countPing(ChannelHandlerContext context) {
+    private void follow(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        int next = frameRest;
+        while (next < length) {
+            next += Http2CodecUtil.FRAME_HEADER_LENGTH + bytes.getUnsignedMedium(bytes.readerIndex() + next);
+        }
+        frameRest = next - length;
+        bytesSinceAck += length;
+    }
+
+    private void acknowledge(ChannelHandlerContext context, ByteBuf frame, ChannelPromise promise) {
+        release(context);
         long now = context.executor().ticker().nanoTime();
+        long waitNanos = bytesSinceAck >= BULK_BYTES ? 0 : INTERVAL_NANOS - (now - lastAckNanos);
+        boolean tooMany = isOneTooMany(now);
+        if (waitNanos > 0 && !tooMany) {
+            Runnable send = () -> {
+                release(context);
+                context.flush();
+            };
+            held = new Ack(frame, promise, context.executor().schedule(send, waitNanos, TimeUnit.NANOSECONDS));
+            return;
+        }
+        send(context, frame, promise); // even the ping that ends the connection gets one
+        if (tooMany) {
+            connection.refusePings(context);
+        }
+    }
+
+    private void release(ChannelHandlerContext context) {
+        Ack ack = held;
+        if (ack != null) {
+            held = null;
+            ack.timer().cancel(false);
+            send(context, ack.frame(), ack.promise());
+        }
+    }
+
+    private void send(ChannelHandlerContext context, ByteBuf frame, ChannelPromise promise) {
+        lastAckNanos = context.executor().ticker().nanoTime();
+        bytesSinceAck = 0;
+        context.write(frame, promise);
+    }
+
+    private boolean isOneTooMany(long now) {
         if (active) {
             earlyPings = 0;
         } else if (now - lastPingNanos < (connection.hasCalls() ? pingMinNanos : IDLE_PING_NANOS)) {
@@ -98,57 +138,25 @@ final class PingAckDelay extends ChannelDuplexHandler {
         }
         active = false;
         lastPingNanos = now;
-        if (earlyPings > EARLY_PINGS_MAX) {
-            connection.refusePings(context);
-        }
+        return earlyPings > EARLY_PINGS_MAX;
     }
 
-    private static boolean isPingAck(Object message) {
-        return message instanceof ByteBuf frame
-                && frame.readableBytes() == FRAME_BYTES
-                && frame.getByte(frame.readerIndex() + 3) == TYPE_PING
-                && frame.getByte(frame.readerIndex() + 4) == FLAG_ACK;
+    private static boolean isPingAck(ByteBuf frame) {
+        return frame.readableBytes() == FRAME_BYTES
+                && frame.getByte(frame.readerIndex() + 3) == Http2FrameTypes.PING
+                && frame.getByte(frame.readerIndex() + 4) == Http2Flags.ACK;
     }
 
     @Override
     public void flush(ChannelHandlerContext context) {
-        if (dataPending || !ackPending) {
-            dataPending = false;
-            ackPending = false;
-            context.flush();
-        } else if (!scheduled) {
-            scheduled = true;
-            PENDING_ACKS.get().add(this, context);
+        if (bytesSinceAck >= BULK_BYTES && frameRest == 0) {
+            release(context);
         }
+        context.flush();
     }
 
-    /** Called when the delay is over. */
-    private void flushAfterDelay(ChannelHandlerContext context) {
-        scheduled = false;
-        if (ackPending && !dataPending) {
-            ackPending = false;
-            context.flush();
-        }
-    }
-
-    /** Connections of one event loop with a pending acknowledgement. */
-    private static final class PendingAcks implements Runnable {
-        private record Entry(PingAckDelay handler, ChannelHandlerContext context) {}
-
-        private List<Entry> entries = new ArrayList<>();
-
-        void add(PingAckDelay handler, ChannelHandlerContext context) {
-            entries.add(new Entry(handler, context));
-            if (entries.size() == 1) {
-                context.executor().schedule(this, DELAY_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        }
-
-        @Override
-        public void run() {
-            List<Entry> due = entries;
-            entries = new ArrayList<>(); // a flush may cause the next acknowledgement
-            due.forEach(entry -> entry.handler().flushAfterDelay(entry.context()));
-        }
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        release(context); // the closed channel discards it
     }
 }

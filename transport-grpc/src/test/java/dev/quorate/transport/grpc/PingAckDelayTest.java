@@ -45,47 +45,48 @@ class PingAckDelayTest {
     }
 
     @Test
-    void sendsAnAcknowledgementWithTheNextWrite() {
-        channel.writeAndFlush(frame(PING, 1, 8));
-        assertThat(sent()).isZero();
-        channel.writeAndFlush(frame(0, 0, 100));
-        assertThat(sent()).isEqualTo(17 + 109);
+    void holdsOnlyAnAcknowledgementThatFollowsAnotherClosely() {
+        for (int round = 0; round < 3; round++) {
+            channel.writeAndFlush(frame(PING, 1, 8));
+            assertThat(sent()).isEqualTo(17);
+            channel.writeAndFlush(frame(PING, 1, 8));
+            channel.writeAndFlush(frame(0, 0, 100));
+            assertThat(sent()).isEqualTo(109);
+            pass();
+            assertThat(sent()).isEqualTo(17);
+            pass();
+        }
     }
 
     @Test
-    void sendsAnAcknowledgementAloneAfterTheDelay() {
+    void sendsAHeldAcknowledgementBetweenFramesOnceMuchWasSent() {
         channel.writeAndFlush(frame(PING, 1, 8));
         channel.writeAndFlush(frame(PING, 1, 8));
-        assertThat(sent()).isZero();
-        pass();
-        assertThat(sent()).isEqualTo(2 * 17);
-        channel.writeAndFlush(frame(PING, 1, 8));
-        assertThat(sent()).isZero();
-        pass();
-        assertThat(sent()).isEqualTo(17);
-    }
-
-    @Test
-    void doesNotFlushOtherDataWithAnAcknowledgement() {
-        channel.writeAndFlush(frame(PING, 1, 8));
-        channel.write(frame(0, 0, 100));
-        pass();
-        assertThat(sent()).isZero();
-        channel.flush();
-        assertThat(sent()).isEqualTo(17 + 109);
+        ByteBuf large = frame(0, 0, 40_000);
+        channel.writeAndFlush(large.readRetainedSlice(39_000));
+        assertThat(sent()).isEqualTo(17 + 39_000);
+        channel.writeAndFlush(large);
+        assertThat(sent()).isEqualTo(1009 + 17);
     }
 
     @Test
     void sendsOtherFramesImmediately() {
+        channel.writeAndFlush(frame(PING, 1, 8));
         channel.writeAndFlush(frame(PING, 0, 8));
-        assertThat(sent()).isEqualTo(17);
         channel.writeAndFlush(frame(WINDOW_UPDATE, 0, 4));
-        assertThat(sent()).isEqualTo(13);
         channel.writeAndFlush(frame(0, 1, 8));
-        assertThat(sent()).isEqualTo(17);
-        channel.write(frame(PING, 1, 8));
-        channel.writeAndFlush(frame(WINDOW_UPDATE, 0, 4));
-        assertThat(sent()).isEqualTo(30);
+        assertThat(sent()).isEqualTo(17 + 17 + 13 + 17);
+    }
+
+    @Test
+    void doesNotTakeTheContentOfAFrameForAnAcknowledgement() {
+        channel.writeAndFlush(frame(PING, 1, 8));
+        for (int value = 0; value < 5; value++) {
+            channel.write(frame(0, 0, 17).writerIndex(9));
+            channel.writeAndFlush(frame(PING, 1, 8));
+        }
+        assertThat(sent()).isEqualTo(17 + 5 * 26);
+        assertThat(refusals).isZero();
     }
 
     @Test
@@ -136,13 +137,13 @@ class PingAckDelayTest {
         for (int ping = 1; ping <= 10; ping++) {
             channel.writeAndFlush(frame(PING, 1, 8));
             pass();
-            channel.advanceTimeBy(4_995, TimeUnit.MILLISECONDS);
+            channel.advanceTimeBy(4_900, TimeUnit.MILLISECONDS);
         }
         assertThat(refusals).isZero();
     }
 
     private void pass() {
-        channel.advanceTimeBy(5, TimeUnit.MILLISECONDS);
+        channel.advanceTimeBy(100, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
         channel.runPendingTasks();
     }
