@@ -3,10 +3,6 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.wire.rpc.ReaderTimeout;
-import io.grpc.Attributes;
-import io.grpc.ServerCall;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -24,25 +20,9 @@ import java.util.concurrent.TimeUnit;
  * unsent messages. Confined to the event loop of the connection.
  */
 record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
-    private static final Attributes.Key<CallStream> CONNECTION = Attributes.Key.create("dev.quorate.connection");
-
-    /** Adds the connection to the event by which grpc-netty starts it; returns other events as they are. */
-    static Object attach(Channel channel, Http2ConnectionHandler http2, Object event) {
-        if (!(event instanceof ProtocolNegotiationEvent start)) {
-            return event;
-        }
-        return InternalProtocolNegotiationEvent.withAttributes(
-                start,
-                InternalProtocolNegotiationEvent.getAttributes(start).toBuilder()
-                        .set(CONNECTION, new CallStream(channel, http2, 0))
-                        .build());
-    }
-
-    /** Returns the stream of a call that is being started. gRPC starts it while it reads the headers of the stream. */
-    static CallStream ofStarting(ServerCall<?, ?> call) {
-        CallStream connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION));
-        int id = connection.http2.connection().remote().lastStreamCreated();
-        return new CallStream(connection.channel, connection.http2, id);
+    /** Returns the stream of the call that is being started. */
+    static CallStream ofStarting() {
+        return Objects.requireNonNull(InboundCalls.starting()).stream();
     }
 
     /** Returns a timeout that resets this stream. */
@@ -56,9 +36,13 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
     /** Queues DATA frames. The future completes when they are written to the socket. */
     ChannelFuture write(ByteBuf data) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
-        if (context == null || http2.connection().stream(id) == null) {
+        Http2Stream stream = http2.connection().stream(id);
+        if (context == null || stream == null) {
             data.release();
             return channel.newFailedFuture(new ClosedChannelException());
+        }
+        if (!stream.isHeadersSent()) { // a direct call
+            http2.encoder().writeHeaders(context, id, ResponseFrames.headers(), 0, false, context.newPromise());
         }
         return http2.encoder().writeData(context, id, data, 0, false, context.newPromise());
     }

@@ -30,23 +30,27 @@ final class ConnectionCaller {
     }
 
     /**
-     * Adds the caller to the event by which grpc-netty starts a connection; returns other events as they are.
+     * Returns the attributes with the caller of a connection.
      *
      * @param context handler of a connection after its TLS handshake, if any
-     * @param event user event
      */
-    static Object attach(ChannelHandlerContext context, Object event) {
-        if (!(event instanceof ProtocolNegotiationEvent start)) {
-            return event;
-        }
+    static Attributes attributesOf(ChannelHandlerContext context) {
         Caller caller = Caller.client(
                 "",
                 certificateName(context.pipeline().get(SslHandler.class)),
                 AddressText.of(context.channel().remoteAddress()));
+        return Attributes.newBuilder().set(KEY, caller).build();
+    }
+
+    /** Adds attributes to the event by which grpc-netty starts a connection; returns other events as they are. */
+    static Object attach(Attributes attributes, Object event) {
+        if (!(event instanceof ProtocolNegotiationEvent start)) {
+            return event;
+        }
         return InternalProtocolNegotiationEvent.withAttributes(
                 start,
                 InternalProtocolNegotiationEvent.getAttributes(start).toBuilder()
-                        .set(KEY, caller)
+                        .setAll(attributes)
                         .build());
     }
 

@@ -258,8 +258,7 @@ final class GrpcListeners implements ApiTransport.Running {
                 .map(definition -> definition.getServiceDescriptor().getName())
                 .collect(Collectors.toSet());
         NettyServerBuilder builder = builder(url, settings).fallbackHandlerRegistry(new UnknownMethods(names));
-        SharedPort.install(builder, port.traffic(), http, tls, guard, connections, limits(settings));
-        definitions.forEach(builder::addService);
+        new SharedPort(port.traffic(), http, tls, guard, connections, limits(settings), definitions).install(builder);
         ports.put(builder.build(), port);
     }
 

@@ -45,6 +45,12 @@ final class InboundCall extends RequestMemory.Claim {
     private static final int PREFIX_BYTES = 5;
     private static final int LARGE_WINDOW_BYTES = 1 << 20;
 
+    /** Headers that wait for the first data; null once the call has started. */
+    DirectMethods.@Nullable Head head;
+    /** Null if gRPC serves the call. */
+    @Nullable
+    DirectCall direct;
+
     private final InboundCalls calls;
     private final Http2Stream stream;
     private int headerBytes;
@@ -93,6 +99,10 @@ final class InboundCall extends RequestMemory.Claim {
         return grow(CALL_BYTES + bytesOfHeaders);
     }
 
+    CallStream stream() {
+        return calls.streamOf(stream);
+    }
+
     boolean isOpen() {
         return open;
     }
@@ -133,7 +143,7 @@ final class InboundCall extends RequestMemory.Claim {
                 waiting.add(frame);
             }
         } else if (length > 0 || endOfStream) {
-            calls.pass(stream, frame, endOfStream);
+            calls.pass(this, stream, frame, endOfStream);
         }
     }
 
@@ -217,7 +227,7 @@ final class InboundCall extends RequestMemory.Claim {
             calls.widen(stream, LARGE_WINDOW_BYTES);
         }
         while (open && !frames.isEmpty()) {
-            calls.pass(stream, frames.remove(), frames.isEmpty() && halfClosed);
+            calls.pass(this, stream, frames.remove(), frames.isEmpty() && halfClosed);
         }
         settle();
     }
@@ -290,5 +300,8 @@ final class InboundCall extends RequestMemory.Claim {
         waiting = null;
         close();
         calls.connection().releaseForStream(streamBytes);
+        if (direct != null) {
+            direct.streamEnded();
+        }
     }
 }

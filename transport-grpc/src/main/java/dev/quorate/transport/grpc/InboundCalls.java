@@ -2,12 +2,14 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.RequestMemory;
+import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -15,16 +17,18 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stands between the frames of a connection and gRPC, and gives each stream an {@link InboundCall} that counts its
- * memory. Confined to the event loop of the connection.
+ * memory. The headers of a unary call wait here for its first data, which decides between a {@link DirectCall} and
+ * gRPC. Confined to the event loop of the connection.
  */
 final class InboundCalls extends Http2FrameListenerDecorator {
     /**
@@ -41,10 +45,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
     /** A connection with more open streams leaves the last room to other connections. */
     private static final int MANY_STREAMS = 16;
 
-    /** Memory of a header beside its name and value. */
-    private static final int HEADER_BYTES = 48;
-
-    /** The call whose headers gRPC is reading. gRPC starts a call in the same step, because it has no executor. */
+    /** The call that is starting. gRPC starts a call while it reads its headers, because it has no executor. */
     private static final FastThreadLocal<@Nullable InboundCall> STARTING = new FastThreadLocal<>();
 
     private final Http2ConnectionHandler http2;
@@ -52,35 +53,42 @@ final class InboundCalls extends Http2FrameListenerDecorator {
     private final RequestMemory memory;
     private final int messageBytesMax;
     private final Http2Connection.PropertyKey key;
+    private final DirectMethods methods;
+    private final Attributes attributes;
     private final List<InboundCall> justRead = new ArrayList<>();
     private @Nullable ChannelHandlerContext context;
+    private @Nullable ResponseFrames responses;
     private int lastStreamId;
 
     private InboundCalls(
             Http2ConnectionHandler http2,
             ClientConnections.Entry connection,
-            RequestMemory memory,
-            int messageBytesMax) {
+            SharedPort.Limits limits,
+            DirectMethods methods,
+            Attributes attributes) {
         super(http2.decoder().frameListener());
         this.http2 = http2;
         this.connection = connection;
-        this.memory = memory;
-        this.messageBytesMax = messageBytesMax;
+        this.memory = limits.requests();
+        this.messageBytesMax = limits.messageBytesMax();
+        this.methods = methods;
+        this.attributes = attributes;
         this.key = http2.connection().newKey();
     }
 
     /**
      * Counts the calls of a connection that has not read a frame yet.
      *
-     * @param messageBytesMax size above which gRPC refuses a message without receiving it
+     * @param attributes those of the direct calls
      * @return a handler for the pipeline of the connection
      */
     static ChannelInboundHandlerAdapter install(
             Http2ConnectionHandler http2,
             ClientConnections.Entry connection,
-            RequestMemory memory,
-            int messageBytesMax) {
-        InboundCalls calls = new InboundCalls(http2, connection, memory, messageBytesMax);
+            SharedPort.Limits limits,
+            DirectMethods methods,
+            Attributes attributes) {
+        InboundCalls calls = new InboundCalls(http2, connection, limits, methods, attributes);
         http2.decoder().frameListener(calls);
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -91,14 +99,27 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object message) {
-                context.fireChannelRead(message);
-                calls.justRead.forEach(InboundCall::settle); // most have got their request with their headers
-                calls.justRead.clear();
+                calls.read(context, message);
             }
         };
     }
 
-    /** Returns the call that gRPC is starting on this thread; null on a server without these counts. */
+    private void read(ChannelHandlerContext before, Object message) {
+        ResponseFrames frames = responses;
+        if (frames != null) {
+            frames.reading(true);
+        }
+        before.fireChannelRead(message);
+        if (frames != null) {
+            frames.reading(false);
+        }
+        for (int i = 0; i < justRead.size(); i++) {
+            justRead.get(i).settle(); // most have got their request with their headers
+        }
+        justRead.clear();
+    }
+
+    /** Returns the call that is starting on this thread; null on a server without these counts. */
     static @Nullable InboundCall starting() {
         return STARTING.get();
     }
@@ -115,8 +136,32 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         return messageBytesMax;
     }
 
+    Attributes attributes() {
+        return attributes;
+    }
+
+    EventLoop loop() {
+        return connection.channel().eventLoop();
+    }
+
+    ResponseFrames responses() {
+        return Objects.requireNonNull(responses);
+    }
+
+    CallStream streamOf(Http2Stream stream) {
+        return new CallStream(connection.channel(), http2, stream.id());
+    }
+
     boolean hasManyStreams() {
         return http2.connection().numActiveStreams() > MANY_STREAMS;
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext current, Http2Settings settings) throws Http2Exception {
+        if (responses != null) {
+            responses.settingsChanged();
+        }
+        super.onSettingsRead(current, settings);
     }
 
     /** The decoder calls this variant for all headers, with or without a priority. */
@@ -133,6 +178,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
             throws Http2Exception {
         if (context == null) {
             context = current;
+            responses = new ResponseFrames(http2, current);
             widen(http2.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
         }
         if (streamId <= lastStreamId) { // gRPC would start a second call on the stream
@@ -143,29 +189,29 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         InboundCall call = new InboundCall(this, stream);
         stream.setProperty(key, call);
         connection.countCalls(1);
-        if ((memory.isNearlyFull() && hasManyStreams()) || !call.open(sizeOf(headers))) {
+        DirectMethods.Head head = endOfStream ? null : methods.headOf(headers);
+        if ((memory.isNearlyFull() && hasManyStreams())
+                || !call.open(head == null ? DirectMethods.bytesOf(headers) : head.bytes())) {
             refuse(stream);
             return;
         }
         justRead.add(call);
+        if (head == null) {
+            startInGrpc(call, streamId, headers, endOfStream);
+        } else {
+            call.head = head;
+        }
+    }
+
+    private void startInGrpc(InboundCall call, int streamId, Http2Headers headers, boolean endOfStream)
+            throws Http2Exception {
         STARTING.set(call);
-        try {
-            super.onHeadersRead(current, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+        try { // gRPC ignores priorities and the padding of headers
+            super.onHeadersRead(
+                    context, streamId, headers, 0, Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT, false, 0, endOfStream);
         } finally {
             STARTING.set(null);
         }
-    }
-
-    private static int sizeOf(Http2Headers headers) {
-        int bytes = lengthOf(headers.path()) + lengthOf(headers.authority());
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
-        }
-        return bytes;
-    }
-
-    private static int lengthOf(@Nullable CharSequence text) {
-        return text == null ? 0 : text.length();
     }
 
     @Override
@@ -178,13 +224,39 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         if (justRead.isEmpty() || justRead.get(justRead.size() - 1) != call) {
             justRead.add(call);
         }
-        call.receive(data, endOfStream);
+        DirectMethods.Head head = call.head;
+        // After GOAWAY, the end of the last stream would close the connection before its response is flushed.
+        if (head != null
+                && (!endOfStream
+                        || !DirectCall.isOneMessage(data)
+                        || http2.connection().goAwaySent())) {
+            call.head = null;
+            startInGrpc(call, streamId, head.headers(), false);
+        }
+        if (call.isOpen()) {
+            call.receive(data, endOfStream);
+        }
         return call.isOpen() ? padding : 0; // closing a stream has returned its bytes to the window
     }
 
-    /** Gives data to gRPC, which returns it to the window of the stream as it reads. */
-    void pass(Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception {
-        int unused = super.onDataRead(context, stream.id(), data, 0, endOfStream);
+    /** Starts a direct call, or gives data to gRPC, which returns it to the window of the stream as it reads. */
+    void pass(InboundCall call, Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception {
+        DirectMethods.Head head = call.head;
+        if (head == null) {
+            int unused = super.onDataRead(context, stream.id(), data, 0, endOfStream);
+            return;
+        }
+        // gRPC does not know the stream. It only notes that the client is alive, and postpones its next ping.
+        super.onRstStreamRead(context, stream.id(), Http2Error.NO_ERROR.code());
+        DirectCall direct = new DirectCall(head.method(), this, stream);
+        call.head = null;
+        call.direct = direct;
+        STARTING.set(call);
+        try {
+            direct.serve(head, data);
+        } finally {
+            STARTING.set(null);
+        }
     }
 
     void widen(Http2Stream stream, int bytes) throws Http2Exception {
@@ -200,11 +272,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         super.onRstStreamRead(current, stream.id(), Http2Error.CANCEL.code());
         boolean blocked = http2.encoder().flowController().hasFlowControlled(stream);
         if (!blocked && stream.state().localSideOpen()) {
-            Http2Headers trailers = new DefaultHttp2Headers();
-            if (!stream.isHeadersSent()) {
-                trailers.status("200").set("content-type", "application/grpc");
-            }
-            trailers.setInt("grpc-status", NO_ROOM.getCode().value()).set("grpc-message", NO_ROOM.getDescription());
+            Http2Headers trailers = ResponseFrames.trailers(stream, NO_ROOM);
             http2.encoder().writeHeaders(current, stream.id(), trailers, 0, true, current.newPromise());
         }
         Http2Error error = blocked ? Http2Error.ENHANCE_YOUR_CALM : Http2Error.NO_ERROR;

@@ -92,7 +92,7 @@ final class PieceWriter {
         timeout.restart();
         sentBytes.add(piece.length());
         if (unsentPrefix > 0) {
-            stream.write(Unpooled.buffer(5).writeByte(0).writeInt(unsentPrefix)); // not compressed
+            stream.write(ResponseFrames.prefix(unsentPrefix));
             unsentPrefix = 0;
         }
         for (int from = 0; from < piece.length(); from += SLICE_BYTES) {

@@ -66,7 +66,7 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
         this.refusal = refusal;
         this.services = services;
         this.memory = method.admission().openResponse();
-        this.timeout = CallStream.ofStarting(call).timeout(memory);
+        this.timeout = CallStream.ofStarting().timeout(memory);
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import io.grpc.Attributes;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyServerBuilder;
 import io.grpc.netty.InternalProtocolNegotiator;
@@ -64,6 +66,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
     private final CallGuard guard;
     private final ClientConnections connections;
     private final Limits limits;
+    private final List<ServerServiceDefinition> services;
+    private final DirectMethods methods;
 
     /**
      * Limits of each connection.
@@ -75,13 +79,16 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
      */
     record Limits(int streamsMax, long pingMinNanos, int messageBytesMax, RequestMemory requests) {}
 
-    private SharedPort(
+    SharedPort(
             PortTraffic traffic,
             HttpSide http,
             @Nullable PortTls tls,
             CallGuard guard,
             ClientConnections connections,
-            Limits limits) {
+            Limits limits,
+            List<ServerServiceDefinition> services) {
+        this.services = services;
+        this.methods = new DirectMethods(services);
         this.traffic = traffic;
         this.connections = connections;
         this.http = http;
@@ -91,15 +98,9 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
     }
 
     /** Configures a server to share its port with HTTP and to limit the streams, headers and pings of its clients. */
-    static void install(
-            NettyServerBuilder builder,
-            PortTraffic traffic,
-            HttpSide http,
-            @Nullable PortTls tls,
-            CallGuard guard,
-            ClientConnections connections,
-            Limits limits) {
-        builder.protocolNegotiator(new SharedPort(traffic, http, tls, guard, connections, limits))
+    void install(NettyServerBuilder builder) {
+        services.forEach(builder::addService);
+        builder.protocolNegotiator(this)
                 .maxConcurrentCallsPerConnection(limits.streamsMax())
                 .maxInboundMessageSize(limits.messageBytesMax())
                 .flowControlWindow(InboundCalls.STREAM_WINDOW_BYTES)
@@ -286,11 +287,9 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
 
         private void toGrpc(ChannelHandlerContext context) {
+            Attributes caller = ConnectionCaller.attributesOf(context);
             ChannelHandler calls = InboundCalls.install(
-                    http2,
-                    connections.identified(context.channel(), true),
-                    limits.requests(),
-                    limits.messageBytesMax());
+                    http2, connections.identified(context.channel(), true), limits, methods, caller);
             StreamLimit.install(http2, limits.streamsMax());
             context.pipeline().addAfter(context.name(), null, grpcHandler);
             context.pipeline().addAfter(context.name(), null, calls);
@@ -299,8 +298,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                     .addAfter(
                             context.name(), null, new PingAckDelay(new PingedConnection(http2), limits.pingMinNanos()));
             context.pipeline().addAfter(context.name(), null, new WriteTurns());
-            events.forEach(event -> context.fireUserEventTriggered(
-                    CallStream.attach(context.channel(), http2, ConnectionCaller.attach(context, event))));
+            events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(caller, event)));
             context.pipeline().remove(this);
         }
 

@@ -28,7 +28,7 @@ final class StreamOutput {
      */
     StreamOutput(ServerCall<?, ?> call, Outboxes outboxes, Runnable onRoom) {
         this.call = call;
-        stream = CallStream.ofStarting(call);
+        stream = CallStream.ofStarting();
         call.setOnReadyThreshold(1); // ready means that everything is written
         ReplyQueue replies = ReplyQueue.ofThisLoop();
         outbox = outboxes.open(task -> {

@@ -101,7 +101,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         this.call = call;
         this.refusal = refusal;
         this.services = services;
-        this.stream = CallStream.ofStarting(call);
+        this.stream = CallStream.ofStarting();
         this.memory = method.admission().openResponse();
     }
 

@@ -35,9 +35,19 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The transport serves every RPC with the services of its caller. */
+@ParameterizedClass
+@EnumSource(FakeMember.Route.class)
 class CallerTest {
+    private final FakeMember.Route route;
+
+    CallerTest(FakeMember.Route route) {
+        this.route = route;
+    }
+
     static final char[] PASSWORD = "password".toCharArray();
 
     private static Metadata headers(String... namesAndValues) {
@@ -71,7 +81,7 @@ class CallerTest {
 
     @Test
     void identifiesTheCallerOfEveryRpcByItsToken() throws IOException {
-        try (FakeMember member = new FakeMember()) {
+        try (FakeMember member = new FakeMember(route)) {
             for (Rpc rpc : RpcTable.ALL) {
                 member.callers.clear();
                 call(member.channel(), rpc, headers("token", "t1", "authorization", "t2"));
@@ -88,7 +98,7 @@ class CallerTest {
 
     @Test
     void acceptsATokenInTheAuthorizationHeader() throws IOException {
-        try (FakeMember member = new FakeMember()) {
+        try (FakeMember member = new FakeMember(route)) {
             call(member.channel(), RpcTable.WATCH, headers("authorization", "Bearer t1"));
             call(member.channel(), RpcTable.WATCH, headers("authorization", "t2"));
 
@@ -98,7 +108,7 @@ class CallerTest {
 
     @Test
     void buildsTheCallerOncePerConnectionIfThereIsNoToken() throws IOException {
-        try (FakeMember member = new FakeMember()) {
+        try (FakeMember member = new FakeMember(route)) {
             RpcTable.ALL.forEach(rpc -> call(member.channel(), rpc, headers()));
 
             Caller first = member.callers.get(0);

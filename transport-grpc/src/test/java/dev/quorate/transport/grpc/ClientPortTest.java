@@ -38,9 +38,19 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Behaviour of the client port over real sockets, including the statuses of rejected calls. */
+@ParameterizedClass
+@EnumSource(FakeMember.Route.class)
 class ClientPortTest {
+    private final FakeMember.Route route;
+
+    ClientPortTest(FakeMember.Route route) {
+        this.route = route;
+    }
+
     private static final String PUT = "etcdserverpb.KV/Put";
     private static final MethodDescriptor<byte[], byte[]> PUT_METHOD =
             FakeMember.method(PUT, MethodDescriptor.MethodType.UNARY);
@@ -51,7 +61,7 @@ class ClientPortTest {
 
     @BeforeEach
     void start() throws IOException {
-        member = new FakeMember();
+        member = new FakeMember(route);
     }
 
     @AfterEach

@@ -36,9 +36,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Calls that concern the cluster: membership, learners, and the loss of the leader. */
+@ParameterizedClass
+@EnumSource(FakeMember.Route.class)
 class ClusterCallsTest {
+    private final FakeMember.Route route;
+
+    ClusterCallsTest(FakeMember.Route route) {
+        this.route = route;
+    }
+
     private static final ResponseHeader HEADER = new ResponseHeader(1, 2, 0, 4);
     private static final Member VOTER =
             new Member(-2, "m1", List.of("http://a:1", "http://b:1"), List.of("http://a:2"), false);
@@ -49,7 +59,7 @@ class ClusterCallsTest {
 
     @BeforeEach
     void start() throws IOException {
-        member = new FakeMember();
+        member = new FakeMember(route);
     }
 
     @AfterEach

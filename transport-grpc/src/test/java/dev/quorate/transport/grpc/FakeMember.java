@@ -9,6 +9,9 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -47,6 +50,7 @@ final class FakeMember implements AutoCloseable, Health {
     private final ApiTransport.Running running;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
+    private Route route = Route.DIRECT;
     volatile boolean hasLeader = true;
     volatile boolean learner;
     final List<Consumer<Boolean>> servingListeners = new CopyOnWriteArrayList<>();
@@ -54,6 +58,17 @@ final class FakeMember implements AutoCloseable, Health {
     final List<Caller> callers = new CopyOnWriteArrayList<>();
     final Map<String, Executor> workers = new ConcurrentHashMap<>();
     final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
+
+    /** The two ways in which the server serves a short unary call. */
+    enum Route {
+        DIRECT,
+        GRPC
+    }
+
+    FakeMember(Route route) throws IOException {
+        this();
+        this.route = route;
+    }
 
     FakeMember() throws IOException {
         this(new ListenerSettings(
@@ -83,6 +98,7 @@ final class FakeMember implements AutoCloseable, Health {
         address = new InetSocketAddress(url.getHost(), url.getPort());
         channel = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
+                .intercept(new Routing())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .flowControlWindow(1 << 16)
                 .build();
@@ -239,6 +255,18 @@ final class FakeMember implements AutoCloseable, Health {
     @Override
     public String storageVersion() {
         return "3.7.0";
+    }
+
+    /** Adds a header that has no meaning, but that only gRPC handles. */
+    private final class Routing implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            Metadata headers = new Metadata();
+            if (route == Route.GRPC) {
+                headers.put(Metadata.Key.of("host", Metadata.ASCII_STRING_MARSHALLER), "localhost");
+            }
+            return MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, options, next);
+        }
     }
 
     private enum ByteArrays implements MethodDescriptor.Marshaller<byte[]> {

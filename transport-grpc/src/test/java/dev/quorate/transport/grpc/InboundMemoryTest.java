@@ -141,6 +141,7 @@ class InboundMemoryTest {
                     ByteBuffer.allocate(99).putInt(1, LARGE).array());
         }
         awaitRefusal(stuck);
+        awaitAllRead(stuck);
 
         assertThat(requests.usedBytes()).isLessThan(requests.limitBytes());
         assertThat(outcome(put(10, CallOptions.DEFAULT))).isEqualTo(SERVED);
@@ -185,6 +186,7 @@ class InboundMemoryTest {
             send(stuck, Http2FrameTypes.HEADERS, END_HEADERS, stream, headers(PUT));
         }
         awaitRefusal(stuck);
+        awaitAllRead(stuck);
 
         assertThat(outcome(put(30_000, CallOptions.DEFAULT))).isEqualTo(SERVED);
     }
@@ -326,6 +328,17 @@ class InboundMemoryTest {
                 .putInt(stream)
                 .put(payload);
         socket.getOutputStream().write(frame.array());
+    }
+
+    /** Waits until the server has read all frames. Until then, they can displace the requests of others. */
+    private static void awaitAllRead(Socket socket) throws IOException {
+        send(socket, Http2FrameTypes.PING, 0, 0, new byte[8]);
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int lengthAndType;
+        do {
+            lengthAndType = in.readInt();
+            in.skipNBytes(5 + (lengthAndType >>> 8));
+        } while ((lengthAndType & 0xFF) != Http2FrameTypes.PING);
     }
 
     /** Reads frames up to the first header block that has the text of a refusal, which is too short for Huffman. */
