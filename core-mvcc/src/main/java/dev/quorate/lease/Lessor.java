@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -228,6 +229,11 @@ public final class Lessor implements LeaseAttachments {
                 attachedBytes -= attachmentBytes(key);
             }
         }
+    }
+
+    @Override
+    public void forEachAttached(ObjLongConsumer<Bytes> visitor) {
+        leaseByKey.forEach((key, lease) -> visitor.accept(key, lease.id));
     }
 
     /** Returns the memory that the attachment of a key to a lease takes. */

@@ -4,6 +4,7 @@ package dev.quorate.mvcc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.storage.StorageReader;
+import dev.quorate.mvcc.index.KeyIndex;
 import dev.quorate.mvcc.index.VersionIndex;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RevisionKeys;
@@ -14,21 +15,48 @@ import java.util.Map;
 final class IndexLoader {
     private final VersionIndex index;
     private final Map<Bytes, Long> leases = new LinkedHashMap<>();
-    private long revision = 1;
+    private final Bytes from;
+    private long revision;
     private int recordBytesMax;
+    private long cost;
 
     private Bytes key = Bytes.EMPTY;
     private long create;
     private long version;
     private long lease;
 
-    IndexLoader(VersionIndex index) {
-        this.index = index;
+    /** Creates a loader that reads all records. */
+    IndexLoader() {
+        index = new KeyIndex();
+        revision = 1;
+        from = Bytes.EMPTY;
     }
 
-    /** Reads all records and returns the revision of the last one, at least 1. */
+    /** Creates a loader that continues after the last revision of a saved index. */
+    IndexLoader(VersionIndex index, long revision, int recordBytesMax) {
+        this.index = index;
+        this.revision = revision;
+        this.recordBytesMax = recordBytesMax;
+        from = RevisionKeys.of(revision + 1, 0);
+    }
+
+    /** Adds a key that had a lease at the revision of the saved index. */
+    void addLease(long id, Bytes attached) {
+        leases.put(attached, id);
+    }
+
+    VersionIndex index() {
+        return index;
+    }
+
+    /** Returns the work for the records that were read, see {@link MvccStore#addedCost}. */
+    long cost() {
+        return cost;
+    }
+
+    /** Reads the records and returns the revision of the last one, at least 1. */
     long run(StorageReader storage) {
-        try (StorageReader.Cursor cursor = storage.scan(Buckets.KEY, Bytes.EMPTY, null, false)) {
+        try (StorageReader.Cursor cursor = storage.scan(Buckets.KEY, from, null, false)) {
             while (cursor.next()) {
                 add(cursor.key(), cursor.value());
             }
@@ -50,6 +78,7 @@ final class IndexLoader {
         long sub = RevisionKeys.sub(revisionKey);
         revision = main;
         recordBytesMax = Math.max(recordBytesMax, record.length());
+        cost += SavedIndex.RECORD_COST + record.length();
         decode(record);
         if (RevisionKeys.isTombstone(revisionKey)) {
             index.tombstone(key, main, sub);

@@ -2,6 +2,7 @@
 package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
+import java.util.function.ObjLongConsumer;
 import org.apiguardian.api.API;
 
 /**
@@ -29,6 +30,9 @@ public interface LeaseAttachments {
 
         @Override
         public void detach(long id, Bytes key) {}
+
+        @Override
+        public void forEachAttached(ObjLongConsumer<Bytes> visitor) {}
     };
 
     /**
@@ -63,4 +67,11 @@ public interface LeaseAttachments {
      * @param key the key
      */
     void detach(long id, Bytes key);
+
+    /**
+     * Visits the attached keys in any order, while the apply thread waits.
+     *
+     * @param visitor receives each key and its lease
+     */
+    void forEachAttached(ObjLongConsumer<Bytes> visitor);
 }

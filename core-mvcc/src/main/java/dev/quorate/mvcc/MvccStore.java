@@ -21,6 +21,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RevisionKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
@@ -42,6 +43,7 @@ public final class MvccStore {
     private final StorageEngine engine;
     private final CompactionHashes compactionHashes;
     private final StoreHasher hashes;
+    private final AtomicLong addedCost = new AtomicLong();
     private final MvccWriter writer;
     private volatile PublishedView published;
     private volatile Consumer<Throwable> deferredReadFailures = failure -> {};
@@ -53,11 +55,11 @@ public final class MvccStore {
      */
     private volatile CompletableFuture<Void> readable = CompletableFuture.completedFuture(null);
 
-    private MvccStore(StorageEngine engine, LeaseAttachments leases) {
+    MvccStore(StorageEngine engine, LeaseAttachments leases, IndexLoader loader) {
         this.engine = engine;
         compactionHashes = new CompactionHashes(engine);
         hashes = new StoreHasher(this, compactionHashes);
-        Loaded loaded = load(leases, 0);
+        Loaded loaded = load(loader, leases, 0);
         published = loaded.view();
         writer = new MvccWriter(this, leases, loaded);
     }
@@ -71,13 +73,12 @@ public final class MvccStore {
      */
     record Loaded(VersionIndex index, Compactions compactions, PublishedView view) {}
 
-    /** Reads all records. */
-    private Loaded load(LeaseAttachments leases, int generation) {
-        VersionIndex index = new KeyIndex();
-        IndexLoader loader = new IndexLoader(index);
+    private Loaded load(IndexLoader loader, LeaseAttachments leases, int generation) {
+        VersionIndex index = loader.index();
         long last = loader.run(engine);
         loader.attach(leases);
         recordBytesMax = loader.recordBytesMax();
+        addedCost.addAndGet(loader.cost());
         Compactions compactions = new Compactions(engine, index, this::publishedView, compactionHashes);
         // If the newest records were compacted, the revision follows from the compactions.
         long compact = Math.max(compactions.finishedRevision(), compactions.scheduledRevision());
@@ -99,12 +100,13 @@ public final class MvccStore {
         CompletableFuture<Void> done = new CompletableFuture<>();
         readable = done;
         try {
+            engine.writeStamp(Bytes.EMPTY); // no saved index describes the new rows
             change.run();
             PublishedView old = published;
             // Releases the old index first: two indexes would need twice the memory.
             published = new PublishedView(
                     this, new KeyIndex().publish(), old.revision(), old.compactRevision(), old.generation(), false);
-            Loaded loaded = load(leases, old.generation() + 1);
+            Loaded loaded = load(new IndexLoader(), leases, old.generation() + 1);
             published = loaded.view();
             done.complete(null);
             return loaded;
@@ -114,7 +116,7 @@ public final class MvccStore {
         }
     }
 
-    private boolean isReadable() {
+    boolean isReadable() {
         CompletableFuture<Void> last = readable;
         return last.isDone() && !last.isCompletedExceptionally();
     }
@@ -170,7 +172,7 @@ public final class MvccStore {
      * @throws dev.quorate.api.storage.StorageException if storage fails
      */
     public static MvccStore open(StorageEngine engine, LeaseAttachments leases) {
-        return new MvccStore(engine, leases);
+        return new MvccStore(engine, leases, new IndexLoader());
     }
 
     /**
@@ -275,8 +277,8 @@ public final class MvccStore {
     }
 
     /**
-     * Returns an upper bound of the size of a stored key with its value. A compaction does not lower it until the store
-     * is opened again.
+     * Returns an upper bound of the size of a stored key with its value. A compaction does not lower it until the index
+     * is built from all records again.
      *
      * @return size in bytes; 0 if the store is empty
      */
@@ -421,7 +423,13 @@ public final class MvccStore {
         return published;
     }
 
+    /** Returns the work of a start for the records that were read or written since the store was opened, in bytes. */
+    long addedCost() {
+        return addedCost.get();
+    }
+
     void recordAdded(int bytes) {
+        addedCost.addAndGet((long) SavedIndex.RECORD_COST + bytes);
         if (bytes > recordBytesMax) {
             recordBytesMax = bytes;
         }

@@ -19,6 +19,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.mvcc.index.IndexImage;
 import dev.quorate.mvcc.index.IndexSize;
 import dev.quorate.mvcc.index.VersionIndex;
 import dev.quorate.mvcc.index.VersionIndex.Version;
@@ -266,6 +267,7 @@ public final class MvccWriter {
         long main = revision + 1;
         long sub = openChanges.size();
         batch().put(Buckets.KEY, RevisionKeys.ofTombstone(main, sub), RecordCodec.tombstone(key));
+        store.recordAdded(key.length());
         index.tombstone(key, main, sub);
         moveLease(key, leases.leaseOf(key), 0);
         addChange(new Change(EventType.DELETE, false, main, sub, key, deletion));
@@ -384,6 +386,15 @@ public final class MvccWriter {
     /** Returns the memory of the key index. */
     public IndexSize indexSize() {
         return index.size();
+    }
+
+    /** Returns whether all changes are published. After a failed batch, they never are. */
+    boolean isPublished() {
+        return batch == null;
+    }
+
+    IndexImage indexImage() {
+        return index.image();
     }
 
     /** Makes all changes visible to readers. Call it after the batch was written to the engine. */

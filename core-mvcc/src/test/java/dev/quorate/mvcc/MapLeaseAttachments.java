@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 
 /** Lease attachments in a map. Fails if the store attaches or detaches a key incorrectly. */
 public final class MapLeaseAttachments implements LeaseAttachments {
@@ -58,5 +59,10 @@ public final class MapLeaseAttachments implements LeaseAttachments {
                 || !leases.getOrDefault(id, new TreeSet<>()).remove(key)) {
             throw new AssertionError(key + " does not hang on " + id);
         }
+    }
+
+    @Override
+    public void forEachAttached(ObjLongConsumer<Bytes> visitor) {
+        keys.forEach(visitor::accept);
     }
 }

@@ -174,13 +174,13 @@ class ArchitectureTest {
 
     private static Stream<Line> server() {
         return Stream.of(
-                line("server.datadir", "schema", FILES, SPI),
+                line("server.datadir", "schema mvcc", FILES, SPI),
                 line(
                         "server.node",
-                        "schema raft.log raft.node server.config server.transfer server.runtime server.app",
+                        "schema mvcc raft.log raft.node server.config server.transfer server.runtime server.app",
                         SPI),
                 line("server.boot", """
-                        schema membership raft.log raft.node server.audit server.backup server.config server.corruption
+                        schema mvcc membership raft.log raft.node server.audit server.backup server.config server.corruption
                         server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
                 line(
                         "server.embed",

@@ -2,8 +2,9 @@
 package dev.quorate.files;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -165,13 +166,27 @@ public final class DurableFiles {
 
     /** Writes a private file by way of {@code NAME.tmp}. After a crash, the file has the old or the new content. */
     public static void write(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        write(file, out -> out.write(content));
+    }
+
+    /** The content of a file. */
+    @FunctionalInterface
+    public interface Content {
+        /** Writes it to a stream without a buffer, which it must not close. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Returns the name under which {@link #write} writes a file. It may be left after a failure. */
+    public static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + ".tmp");
+    }
+
+    /** Writes a private file like {@link #write(Path, byte[])}. */
+    public static void write(Path file, Content content) throws IOException {
+        Path temporary = temporary(file);
         Files.deleteIfExists(temporary);
         try (FileChannel channel = openPrivate(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ByteBuffer data = ByteBuffer.wrap(content);
-            while (data.hasRemaining()) {
-                channel.write(data);
-            }
+            content.writeTo(Channels.newOutputStream(channel));
             channel.force(true);
         }
         replace(temporary, file);

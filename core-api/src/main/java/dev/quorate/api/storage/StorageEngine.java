@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.storage;
 
+import dev.quorate.api.bytes.Bytes;
 import java.nio.file.Path;
 import org.apiguardian.api.API;
 
@@ -42,6 +43,27 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
      * @throws StorageException if the storage fails
      */
     void write(WriteBatch batch, long mark);
+
+    /**
+     * Replaces the stamp: a short value beside the rows, by which the owner recognizes the history of this store. It is
+     * ordered and becomes durable like a batch, and is called like {@link #write}. It is in no snapshot.
+     *
+     * <p>The stamp must be lost when a program that does not know it writes to the store, such as etcd or an earlier
+     * release. An engine that cannot ensure this keeps none, which is the default. Each start then reads all rows.
+     *
+     * @param stamp at most 32 bytes; empty to remove it
+     * @throws StorageException if the storage fails
+     */
+    default void writeStamp(Bytes stamp) {}
+
+    /**
+     * Returns the value of the last {@link #writeStamp} that the store contains.
+     *
+     * @return the stamp; empty if there is none
+     */
+    default Bytes stamp() {
+        return Bytes.EMPTY;
+    }
 
     /**
      * Makes all batches durable that were written before the call. May block on the disk. May run concurrently with

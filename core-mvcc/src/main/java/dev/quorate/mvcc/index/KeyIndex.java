@@ -2,6 +2,8 @@
 package dev.quorate.mvcc.index;
 
 import dev.quorate.api.bytes.Bytes;
+import java.io.IOException;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -86,5 +88,30 @@ public final class KeyIndex implements VersionIndex {
             changed = false;
         }
         return published;
+    }
+
+    @Override
+    public IndexImage image() {
+        List<IndexImage> parts =
+                List.of(history.image(), tombstones.image(), new TreeImage(writer.publish(), writer.sizeBytes()));
+        return out -> {
+            for (IndexImage part : parts) {
+                part.writeTo(out);
+            }
+        };
+    }
+
+    /** Reads the {@link #image} of an index that had the same layout and byte order. */
+    public static KeyIndex read(IndexInput in) throws IOException {
+        return read(in, TreeLimits.DEFAULT);
+    }
+
+    static KeyIndex read(IndexInput in, TreeLimits limits) throws IOException {
+        KeyIndex index = new KeyIndex(limits);
+        index.history.read(in);
+        index.tombstones.read(in);
+        TreeImage.read(in, index.writer);
+        index.changed = true;
+        return index;
     }
 }

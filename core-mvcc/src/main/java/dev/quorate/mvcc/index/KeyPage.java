@@ -78,6 +78,26 @@ final class KeyPage {
         return (int) INT.get(page, PREFIX_LENGTH);
     }
 
+    /** Returns whether an array is a page with keys and without free space, whose entries lie within it. */
+    static boolean isWellFormed(byte[] page) {
+        if (page.length < PREFIX || (page[SLOT_WIDTH] != Character.BYTES && page[SLOT_WIDTH] != Integer.BYTES)) {
+            return false;
+        }
+        int count = count(page);
+        int end = used(page);
+        if (count == 0 || tombstones(page) > count || end < PREFIX || size(page) != page.length) {
+            return false;
+        }
+        for (int i = count - 1; i >= 0; i--) {
+            int start = start(page, i);
+            if (start < PREFIX || start >= end || page[start] <= 0 || page[start] >= end - start) {
+                return false;
+            }
+            end = start;
+        }
+        return end - PREFIX == prefixLength(page);
+    }
+
     private static int used(byte[] page) {
         return (int) INT.get(page, USED);
     }

@@ -2,9 +2,12 @@
 package dev.quorate.mvcc.index;
 
 import dev.quorate.api.bytes.Bytes;
+import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +32,8 @@ final class Tombstones {
         int start;
         int end;
 
-        Chunk(int capacity) {
-            data = new byte[capacity];
+        Chunk(byte[] data) {
+            this.data = data;
         }
 
         void write(long number) {
@@ -56,7 +59,7 @@ final class Tombstones {
         int length = Varints.length(main) + Varints.length(shared) + Varints.length(rest) + rest;
         Chunk chunk = chunks.peekLast();
         if (chunk == null || chunk.data.length - chunk.end < length) {
-            chunk = new Chunk(length > CHUNK_BYTES / 4 ? length : CHUNK_BYTES);
+            chunk = new Chunk(new byte[length > CHUNK_BYTES / 4 ? length : CHUNK_BYTES]);
             chunks.addLast(chunk);
             sizeBytes += chunk.data.length;
         }
@@ -95,5 +98,45 @@ final class Tombstones {
     boolean has(long main) {
         Chunk first = chunks.peekFirst();
         return first != null && Varints.read(first.data, first.start) <= main;
+    }
+
+    /** Returns the current content. It shares the chunks, because they are only appended to. */
+    IndexImage image() {
+        List<Bytes> parts = new ArrayList<>(chunks.size());
+        chunks.forEach(chunk -> parts.add(Bytes.wrap(chunk.data, chunk.start, chunk.end - chunk.start)));
+        byte[] polled = lastPolled;
+        byte[] added = lastAdded;
+        return out -> {
+            out.bytes(polled);
+            out.bytes(added);
+            out.number(parts.size());
+            for (Bytes part : parts) {
+                out.bytes(part.sharedArray(), part.sharedOffset(), part.length());
+            }
+        };
+    }
+
+    /** Reads an {@link #image} into this queue, which is still empty. */
+    void read(IndexInput in) throws IOException {
+        lastPolled = in.bytes();
+        lastAdded = in.bytes();
+        long keyLength = lastPolled.length;
+        for (int left = in.count(); left > 0; left--) {
+            Chunk chunk = new Chunk(in.bytes());
+            chunk.end = chunk.data.length;
+            do {
+                chunk.read(); // its revision
+                long shared = chunk.read();
+                long rest = chunk.read();
+                IndexInput.check(
+                        shared >= 0 && shared <= keyLength && rest >= 0 && rest <= chunk.end - chunk.start,
+                        "a tombstone is malformed");
+                keyLength = shared + rest;
+                chunk.start += (int) rest;
+            } while (chunk.start < chunk.end);
+            chunk.start = 0;
+            chunks.addLast(chunk);
+            sizeBytes += chunk.end;
+        }
     }
 }

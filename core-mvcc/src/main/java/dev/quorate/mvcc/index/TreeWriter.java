@@ -62,6 +62,21 @@ final class TreeWriter {
         return tree.copy();
     }
 
+    /** Replaces the empty tree by one with the given pages. */
+    void restore(SiblingNodes pages, long reserveBytes) {
+        sizeBytes = sizeOf(pages) + reserveBytes;
+        SiblingNodes level = pages;
+        while (level.size() > 1) {
+            level = InnerNode.parentsOf(epoch, limits, level);
+        }
+        if (level.size() == 1) {
+            tree.root = level.node(0);
+            tree.live = level.live(0);
+            tree.newest = level.newest(0);
+        }
+        tree.history = history.versions();
+    }
+
     /** Adds a version of a key. Returns false if it is a tombstone of an unknown key. */
     boolean put(Bytes newKey, long newMain, long sub, long create, long version) {
         reusedChange.sub = sub;
@@ -132,7 +147,7 @@ final class TreeWriter {
     }
 
     /** Returns the memory of a page or of several. Only an empty tree has an empty page, which is not counted. */
-    private static long sizeOf(Object pages) {
+    static long sizeOf(Object pages) {
         if (pages instanceof byte[] page) {
             return KeyPage.count(page) == 0 ? 0 : (long) PAGE_BYTES + page.length;
         }

@@ -2,9 +2,12 @@
 package dev.quorate.mvcc.index;
 
 import dev.quorate.mvcc.index.VersionIndex.Version;
+import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 
 /** Appends versions to the {@link VersionHistory} and drops the oldest ones. Confined to the writer thread. */
 final class VersionHistoryWriter {
@@ -111,6 +114,47 @@ final class VersionHistoryWriter {
             int kept = lastMains.size() + (open ? 1 : 0);
             byte[][] chunks = Arrays.copyOfRange(versions.chunks(), dropped, dropped + Math.max(4, kept));
             versions = new VersionHistory(chunks, versions.first() + dropped);
+        }
+    }
+
+    /** Returns the current content. Full chunks never change, so only the last one is copied. */
+    IndexImage image() {
+        List<Long> mains = new ArrayList<>(lastMains);
+        byte[][] chunks = versions.chunks().clone();
+        int endIndex = open ? VersionHistory.index(end) : 0;
+        if (open) {
+            chunks[mains.size()] = chunks[mains.size()].clone();
+            mains.add(lastMain);
+        }
+        long first = versions.first();
+        return out -> {
+            out.number(first);
+            out.number(mains.size());
+            for (int i = 0; i < mains.size(); i++) {
+                out.number(mains.get(i));
+                out.bytes(chunks[i]);
+            }
+            out.number(endIndex);
+        };
+    }
+
+    /** Reads an {@link #image} into this history, which is still empty. */
+    void read(IndexInput in) throws IOException {
+        long first = in.number();
+        List<byte[]> chunks = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            lastMains.addLast(in.number());
+            byte[] chunk = in.bytes();
+            IndexInput.check(chunk.length == VersionHistory.CHUNK_BYTES, "a chunk is malformed");
+            chunks.add(chunk);
+        }
+        versions = new VersionHistory(chunks.toArray(new byte[Math.max(4, chunks.size())][]), first);
+        long endIndex = in.number();
+        if (endIndex != 0) {
+            IndexInput.check(!chunks.isEmpty() && endIndex >>> VersionHistory.CHUNK_BITS == 0, "a chunk is malformed");
+            open = true;
+            lastMain = lastMains.removeLast();
+            end = ((first + lastMains.size()) << VersionHistory.CHUNK_BITS) + endIndex;
         }
     }
 }

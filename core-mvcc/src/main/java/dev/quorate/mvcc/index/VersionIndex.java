@@ -59,6 +59,9 @@ public interface VersionIndex {
      */
     View publish();
 
+    /** Returns the current content, without copying most of it. Call it between two main revisions. */
+    IndexImage image();
+
     /**
      * One state of the index. Reads at a revision that was compacted before the view was published either return what
      * they returned before the compaction, or throw {@link MissingRecordException}.

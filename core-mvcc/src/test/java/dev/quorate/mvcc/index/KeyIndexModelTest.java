@@ -9,6 +9,9 @@ import dev.quorate.mvcc.index.HistoryModel.Entry;
 import dev.quorate.mvcc.index.HistoryModel.Found;
 import dev.quorate.mvcc.index.VersionIndex.Version;
 import dev.quorate.mvcc.index.VersionIndex.View;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,7 +106,7 @@ class KeyIndexModelTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void matchesModelOverRandomHistories(Case one) {
+    void matchesModelOverRandomHistories(Case one) throws IOException {
         Random random = new Random(one.seed());
         KeyIndex index = new KeyIndex(one.limits());
         for (int i = 0; i < one.keys().count; i++) {
@@ -124,6 +127,10 @@ class KeyIndexModelTest {
                     TreeCheck.check((TreeView) index.current(), one.limits());
                 }
             }
+            if (random.nextInt(60) == 0) {
+                index = reload(index, one.limits());
+                TreeCheck.check((TreeView) index.current(), one.limits());
+            }
             compare(index.current(), compacted, main, random);
             for (Published each : published) {
                 compare(each.view(), each.from(), each.to(), random);
@@ -142,6 +149,18 @@ class KeyIndexModelTest {
         TreeCheck rest = TreeCheck.check((TreeView) index.publish(), one.limits());
         assertThat(rest.entries).isZero();
         assertThat(rest.bytes).isLessThan(1000);
+        assertThat(index.size().totalBytes()).isZero();
+    }
+
+    private static KeyIndex reload(KeyIndex index, TreeLimits limits) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        IndexOutput out = new IndexOutput(bytes);
+        index.image().writeTo(out);
+        out.finish();
+        IndexInput in = new IndexInput(new ByteArrayInputStream(bytes.toByteArray()), bytes.size());
+        KeyIndex loaded = KeyIndex.read(in, limits);
+        in.finish();
+        return loaded;
     }
 
     private int change(KeyIndex index, Random random, boolean deletes) {

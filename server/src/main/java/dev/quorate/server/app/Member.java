@@ -12,6 +12,8 @@ import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.mvcc.IndexFile;
+import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusListener;
 import dev.quorate.raft.spi.ConsensusStatus;
@@ -23,6 +25,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.server.apply.Applier;
 import dev.quorate.server.apply.BlockingWatchHistory;
+import dev.quorate.server.apply.IndexSaver;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.apply.MembershipApplier;
 import dev.quorate.server.apply.SnapshotTransfer;
@@ -94,6 +97,7 @@ public final class Member {
     private final PeerCallHandlers peerCallHandlers;
     private final MembershipApplier members;
     private final Applier applier;
+    private final @Nullable IndexSaver indexSaver;
     private final AtomicBoolean removed = new AtomicBoolean();
     private volatile Publication publication;
     private volatile @Nullable Consensus consensus;
@@ -164,6 +168,8 @@ public final class Member {
                         "etcd_disk_backend_commit_duration_seconds",
                         "The latency distributions of commit called by backend.",
                         Metrics.exponentialBuckets(0.001, 2, 14)));
+        SavedIndex saved = state.support().savedIndex();
+        indexSaver = saved == null ? null : new IndexSaver(saved, applier, environment);
     }
 
     private void onInstalled() {
@@ -197,7 +203,7 @@ public final class Member {
      */
     public static Member restore(
             StorageEngine engine, ReceivedSnapshots received, MemberSettings settings, Environment environment) {
-        return restore(engine, received, settings, environment, noPeers());
+        return restore(engine, null, received, settings, environment, noPeers());
     }
 
     /**
@@ -214,6 +220,7 @@ public final class Member {
      * membership changes as they are applied.
      *
      * @param engine storage engine
+     * @param indexFile place of the saved key index; null for none
      * @param received snapshots received from leaders
      * @param settings settings of the member
      * @param environment clock, threads and metrics
@@ -223,11 +230,13 @@ public final class Member {
      */
     public static Member restore(
             StorageEngine engine,
+            @Nullable IndexFile indexFile,
             ReceivedSnapshots received,
             MemberSettings settings,
             Environment environment,
             Peers peers) {
-        return new Member(MemberState.restore(engine, settings, environment), received, settings, environment, peers);
+        return new Member(
+                MemberState.restore(engine, indexFile, settings, environment), received, settings, environment, peers);
     }
 
     /**
@@ -325,6 +334,9 @@ public final class Member {
         leaders.whenNewLeader(() -> environment.timer().execute(set.versions::update));
         state.support().compactor().start(applier::runExclusively);
         schedule(set);
+        if (indexSaver != null) {
+            indexSaver.schedule(this::every);
+        }
         new CorruptionChecks(state, replication, set.alarms(), settings, environment.faults()).schedule(this::every);
         new MemberMetrics(state, replication, settings, applier::isInstalling).register(environment.metrics());
     }
@@ -531,6 +543,13 @@ public final class Member {
             throw new IllegalStateException("the member has no log; call join first");
         }
         return set;
+    }
+
+    /** Saves the key index for the next start. Called after the log was closed, unless the member has failed. */
+    public void saveIndex() {
+        if (indexSaver != null && services != null) {
+            indexSaver.finish();
+        }
     }
 
     /** Rejects new requests and fails pending ones. */

@@ -6,12 +6,14 @@ import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.lease.Lessor;
 import dev.quorate.mvcc.MvccStore;
+import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.server.replication.RequestTimes;
 import dev.quorate.server.replication.SlowRequests;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Quota, compaction and statistics of the key store.
@@ -22,6 +24,7 @@ import org.apiguardian.api.API;
  * @param counts counts operations on keys
  * @param times measures requests
  * @param openSnapshots number of views of storage that snapshots for clients and followers keep open
+ * @param savedIndex the copy of the key index for the next start; null if the member keeps none
  */
 @API(status = API.Status.INTERNAL)
 public record KeyStoreSupport(
@@ -30,9 +33,15 @@ public record KeyStoreSupport(
         Compactor compactor,
         OperationCounts counts,
         RequestTimes times,
-        AtomicInteger openSnapshots) {
+        AtomicInteger openSnapshots,
+        @Nullable SavedIndex savedIndex) {
     static KeyStoreSupport of(
-            StorageEngine engine, MvccStore store, Lessor lessor, MemberSettings settings, Environment environment) {
+            StorageEngine engine,
+            MvccStore store,
+            @Nullable SavedIndex saved,
+            Lessor lessor,
+            MemberSettings settings,
+            Environment environment) {
         MemoryBudget budget = environment.memory();
         boolean onHeap = settings.config().storage().engine().equals("memory");
         long quotaBytes = onHeap && settings.quotaBytes() == 0
@@ -58,6 +67,7 @@ public record KeyStoreSupport(
                         environment.metrics(),
                         new SlowRequests(
                                 settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
-                new AtomicInteger());
+                new AtomicInteger(),
+                saved);
     }
 }

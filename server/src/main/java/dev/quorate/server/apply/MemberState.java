@@ -13,7 +13,9 @@ import dev.quorate.auth.SimpleTokens;
 import dev.quorate.lease.LeaseSettings;
 import dev.quorate.lease.Lessor;
 import dev.quorate.membership.Membership;
+import dev.quorate.mvcc.IndexFile;
 import dev.quorate.mvcc.MvccStore;
+import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.CommandStage;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of a member: log entries are applied to it.
@@ -55,7 +58,8 @@ public record MemberState(
     private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** Restores the state from storage. */
-    public static MemberState restore(StorageEngine engine, MemberSettings settings, Environment environment) {
+    public static MemberState restore(
+            StorageEngine engine, @Nullable IndexFile indexFile, MemberSettings settings, Environment environment) {
         LeaseSettings leases = LeaseSettings.of(LeaseSettings.minTtlSeconds(settings.electionMillis()));
         Lessor lessor = new Lessor(
                 new LeaseSettings(
@@ -66,11 +70,12 @@ public record MemberState(
                 environment.metrics(),
                 environment.clock().monotonicNanos());
         lessor.restore(storedLeases(engine));
-        MvccStore store = MvccStore.open(engine, lessor);
+        SavedIndex saved = indexFile == null ? null : new SavedIndex(engine, lessor, indexFile);
+        MvccStore store = saved == null ? MvccStore.open(engine, lessor) : saved.store();
         return new MemberState(
                 engine,
                 store,
-                KeyStoreSupport.of(engine, store, lessor, settings, environment),
+                KeyStoreSupport.of(engine, store, saved, lessor, settings, environment),
                 lessor,
                 restoreMembership(engine),
                 new AlarmStore(storedAlarms(engine)),

@@ -5,10 +5,12 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
+import dev.quorate.mvcc.IndexFile;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.ConvertedStore;
 import dev.quorate.server.datadir.FileLocks;
+import dev.quorate.server.datadir.KeyIndexFile;
 import dev.quorate.server.datadir.MemberReplacement;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.transfer.StoreReplacement;
@@ -34,6 +36,7 @@ import org.slf4j.Logger;
  * DATA/member/wal/lock.tmp  locked while a process runs on it; etcd's tools ignore files of this suffix
  * DATA/member/snap/         Raft snapshots (membership), and the store of the engine bbolt, "db": as in etcd
  * DATA/member/store-NAME/   the store of another engine
+ * DATA/member/key-index     the saved key index of a large store
  * DATA/member/LOCK          locked while a process runs on it
  * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
@@ -192,9 +195,14 @@ public final class DataDir implements AutoCloseable {
         return newestLogFile(wal).isPresent();
     }
 
+    IndexFile indexFile() {
+        return new KeyIndexFile(member);
+    }
+
     /** Deletes the stores, the Raft snapshots and the log. Keeps the locks. */
     public void clear() {
         try {
+            indexFile().delete();
             for (String engine : StoreFolders.engines(member)) {
                 StoreFolders.delete(member, engine);
             }

@@ -319,12 +319,8 @@ public final class RunningMember implements AutoCloseable {
                 ports.environment(),
                 task -> threads.start("quorate-backup", task));
         steps.completed("open peer transport");
-        MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(
-                        stored.identity().clusterId(), stored.identity().memberId(), config),
-                ports);
+        MemberAssembly assembly = restore(stored, ports);
         Member restored = assembly.member();
-        member = restored;
         steps.completed("restore member");
         RaftBootstrap start = prepareLog(stored, restored, ports.peers(), provider.isPresent());
         if (stored.hasLog() && config.maintenance().corruption().atStart()) {
@@ -343,6 +339,19 @@ public final class RunningMember implements AutoCloseable {
         steps.completed("start Raft");
         openMetricsPorts(restored, certificates.metrics());
         threads.start("quorate-boot", () -> serve(restored, stored.identity(), certificates.clients()));
+    }
+
+    private MemberAssembly restore(StoredMember stored, MemberAssembly.Ports ports) {
+        ClusterBootstrap.Identity identity = stored.identity();
+        MemberAssembly assembly = MemberAssembly.restore(
+                new MemberSettings(identity.clusterId(), identity.memberId(), config), ports, stored.indexFile());
+        member = assembly.member();
+        parts.own(() -> {
+            if (!failure.isDone()) {
+                assembly.member().saveIndex();
+            }
+        });
+        return assembly;
     }
 
     private StoredMember openStorage(RemoteMembers remote) {

@@ -10,6 +10,7 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.log.Logs;
+import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -125,6 +126,12 @@ record StoredMember(
                 .addKeyValue("current-db-size-bytes-diff", engine.sizeOnDisk() - size)
                 .addKeyValue("current-db-size-bytes", engine.sizeOnDisk())
                 .log("finished defragmenting directory");
+    }
+
+    /** Returns the place of the saved key index; null for a member in memory. */
+    @Nullable
+    IndexFile indexFile() {
+        return dataDir == null ? null : dataDir.indexFile();
     }
 
     boolean hasLog() {

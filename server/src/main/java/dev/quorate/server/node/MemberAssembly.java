@@ -3,6 +3,7 @@ package dev.quorate.server.node;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.node.NodePorts;
 import dev.quorate.raft.node.NodeTimes;
@@ -22,13 +23,14 @@ import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a member with its storage, its Raft node and its peers. The server, embedded members and the simulation use
  * the same assembly and differ only in the {@link Ports}.
  *
  * <pre>{@code
- * MemberAssembly assembly = MemberAssembly.restore(settings, ports);  // reads the storage
+ * MemberAssembly assembly = MemberAssembly.restore(settings, ports, indexFile);  // reads the storage
  * Member member = assembly.member();
  * RaftNode node = assembly.startRaft(stored, log, limits, member.stateMachine());
  * member.join(node);                                                  // from here on the member serves requests
@@ -73,11 +75,13 @@ public final class MemberAssembly {
      *
      * @param settings identity and configuration
      * @param ports adapters of the member
+     * @param indexFile place of the saved key index; null for none
      * @return the assembly, without a Raft node yet
      * @throws dev.quorate.api.storage.StorageException if the storage cannot be read
      */
-    public static MemberAssembly restore(MemberSettings settings, Ports ports) {
-        Member member = Member.restore(ports.engine(), ports.received(), settings, ports.environment(), ports.peers());
+    public static MemberAssembly restore(MemberSettings settings, Ports ports, @Nullable IndexFile indexFile) {
+        Member member = Member.restore(
+                ports.engine(), indexFile, ports.received(), settings, ports.environment(), ports.peers());
         return new MemberAssembly(settings, ports, member);
     }
 

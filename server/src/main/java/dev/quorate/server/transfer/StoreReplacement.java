@@ -71,6 +71,7 @@ public final class StoreReplacement {
      * @param file content of the snapshot
      */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
+        engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
         StoreReplacement rows = new StoreReplacement(engine, snapshot.index(), bytes -> {});
         rows.batch().delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();

@@ -127,6 +127,7 @@ public final class TestMember implements AutoCloseable {
         engine.write(batch, 0);
         member = Member.restore(
                 engine,
+                null,
                 ReceivedSnapshots.temporary(Path.of("nowhere"), null),
                 settings(change),
                 new Environment(

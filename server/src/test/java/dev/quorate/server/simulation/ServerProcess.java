@@ -98,7 +98,8 @@ final class ServerProcess extends SimulatedProcess {
                         new Peers(transport, calls),
                         ticks,
                         world::dice,
-                        this::worker));
+                        this::worker),
+                null);
         Member restored = assembly.member();
         member = restored;
         ServerMachine applied = new ServerMachine(this, restored.stateMachine());

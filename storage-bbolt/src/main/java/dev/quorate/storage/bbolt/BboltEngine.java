@@ -45,6 +45,7 @@ final class BboltEngine implements StorageEngine {
     private Store store; // guarded by committing
     private @Nullable ChangedKeys changed; // guarded by committing; not null while the store is copied
     private volatile View view; // replaced under writing
+    private volatile Bytes stamp; // replaced under writing
     private volatile long durableMark;
     private volatile @Nullable RuntimeException failure;
     private volatile boolean closed;
@@ -60,6 +61,7 @@ final class BboltEngine implements StorageEngine {
         this.names = store.names();
         Version version = store.current();
         this.view = new View(version, null, new PendingChanges(names.size()), 0, version.mark());
+        this.stamp = store.stamp();
         this.durableMark = version.mark();
         this.committer = new Committer(this, settings.commits());
         this.defragmentation = new Defragmentation(this, disk, file);
@@ -138,6 +140,21 @@ final class BboltEngine implements StorageEngine {
         }
     }
 
+    /** The next commit stores the stamp. */
+    @Override
+    public void writeStamp(Bytes nextStamp) {
+        checkWritable();
+        synchronized (writing) {
+            check();
+            stamp = nextStamp;
+        }
+    }
+
+    @Override
+    public Bytes stamp() {
+        return stamp;
+    }
+
     /** Refuses batches with unknown buckets before anything is changed. */
     private final class Check implements WriteBatch.Visitor {
         @Override
@@ -208,9 +225,10 @@ final class BboltEngine implements StorageEngine {
         synchronized (writing) {
             check();
             taken = view;
-            if (taken.pending().isEmpty() && taken.mark() == durableMark) {
+            if (taken.pending().isEmpty() && taken.mark() == durableMark && stamp.equals(store.stamp())) {
                 return;
             }
+            store.setStamp(stamp);
             view = new View(
                     taken.version(), taken.pending(), new PendingChanges(names.size()), taken.batch(), taken.mark());
         }
@@ -296,6 +314,7 @@ final class BboltEngine implements StorageEngine {
                 committing.notifyAll();
                 return new Catchup(pinned(), keys);
             }
+            target.setStamp(store.stamp());
             Version last = target.commit(keys.rowsOf(store.current()), durableMark, false);
             try {
                 disk.replace(copy, file);

@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * place of that of the version before the last one, and syncs again. After a crash, the file therefore has the last
  * version or the one before it.
  *
- * <p>The rest of a meta page, which bbolt leaves zero, contains the mark of the last batch and a checksum. If etcd has
- * written the page, the mark is etcd's {@code consistent_index}.
+ * <p>The rest of a meta page, which bbolt leaves zero, contains the mark of the last batch, the length of the stamp (1
+ * byte), the stamp and a checksum. If etcd has written the page, the mark is etcd's {@code consistent_index}, and there
+ * is no stamp.
  */
 final class Store implements PageSource, AutoCloseable {
     /** The file grows by this amount, as in etcd. */
     private static final long GROWTH_BYTES = 16 << 20;
 
     private static final int MARK_AT = Layout.PAGE_HEADER_BYTES + Meta.BYTES;
+    private static final int STAMP_AT = MARK_AT + Long.BYTES;
     private static final Bytes META_BUCKET = Bytes.utf8("meta");
     private static final byte[] CONSISTENT_INDEX =
             Bytes.utf8("consistent_index").toArray();
@@ -42,6 +44,7 @@ final class Store implements PageSource, AutoCloseable {
     private final int pageBytes;
     private volatile Path path; // for messages
     private long fileBytes;
+    private Bytes stamp = Bytes.EMPTY;
     private volatile long freeBytes;
     private volatile boolean closed;
 
@@ -53,7 +56,10 @@ final class Store implements PageSource, AutoCloseable {
         this.fileBytes = file.length();
         Meta meta = Meta.newest(new Opening(), fileBytes);
         this.pageBytes = meta.pageBytes();
-        if (!PageChecksum.matches(metaPage(meta))) {
+        byte[] metaPage = metaPage(meta);
+        if (PageChecksum.matches(metaPage)) {
+            stamp = Bytes.copyOf(metaPage, STAMP_AT + 1, metaPage[STAMP_AT] & 0xFF);
+        } else {
             disk.checkExcludesEtcd();
         }
         this.free = new FreePages(UsedPages.of(this, meta).missing());
@@ -122,7 +128,12 @@ final class Store implements PageSource, AutoCloseable {
             try (BlockFile file = disk.open(path)) {
                 byte[] pages = new byte[3 * Layout.PAGE_BYTES];
                 for (int page = 0; page < 2; page++) {
-                    writeMeta(pages, page * Layout.PAGE_BYTES, new Meta(Layout.PAGE_BYTES, 2, -1, 3, page), 0);
+                    writeMeta(
+                            pages,
+                            page * Layout.PAGE_BYTES,
+                            new Meta(Layout.PAGE_BYTES, 2, -1, 3, page),
+                            0,
+                            Bytes.EMPTY);
                 }
                 Node.leaf(Layout.PAGE_BYTES, Layout.HOLDS_BUCKET).writePages(2, pages, 2 * Layout.PAGE_BYTES);
                 file.write(0, pages, pages.length);
@@ -133,10 +144,12 @@ final class Store implements PageSource, AutoCloseable {
         return open(disk, path, names, cacheBytes, false);
     }
 
-    private static void writeMeta(byte[] into, int at, Meta meta, long mark) {
+    private static void writeMeta(byte[] into, int at, Meta meta, long mark, Bytes stamp) {
         Layout.writePageHeader(into, at, meta.transaction() % 2, Layout.META, 0, 0);
         meta.write(into, at + Layout.PAGE_HEADER_BYTES);
         Layout.writeLong(into, at + MARK_AT, mark);
+        into[at + STAMP_AT] = (byte) stamp.length();
+        stamp.copyTo(into, at + STAMP_AT + 1);
         PageChecksum.write(into, at, meta.pageBytes());
     }
 
@@ -159,6 +172,15 @@ final class Store implements PageSource, AutoCloseable {
         return row < 0 || leaf.copyValue(row, index, 0) != Long.BYTES
                 ? 0
                 : Long.reverseBytes(Layout.readLong(index, 0));
+    }
+
+    Bytes stamp() {
+        return stamp;
+    }
+
+    /** Sets the stamp of the following commits. */
+    void setStamp(Bytes next) {
+        stamp = next;
     }
 
     /** Called when the open file was renamed. */
@@ -208,7 +230,7 @@ final class Store implements PageSource, AutoCloseable {
         phases.enter(CommitPhases.Phase.WRITE);
         Meta meta = new Meta(pageBytes, root, Meta.NO_FREE_LIST, transaction.pages(), transaction.id());
         byte[] page = new byte[pageBytes];
-        writeMeta(page, 0, meta, mark);
+        writeMeta(page, 0, meta, mark, stamp);
         try {
             file.sync();
             file.write(meta.transaction() % 2 * pageBytes, page, pageBytes);

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads use the immutable root of a map, without locks. They register as users of its version, so that MVStore does
  * not reuse the space of its pages.
  *
- * <p>The row of the mark also contains the total size of all keys and values. Lock order: commits and syncs hold the
- * monitor of this engine, and take {@code writing} inside it.
+ * <p>The row of the mark also contains the total size of all keys and values, and the stamp. Lock order: commits and
+ * syncs hold the monitor of this engine, and take {@code writing} inside it.
  */
 final class MvStoreEngine implements StorageEngine {
     private static final byte[] MARK_KEY = {'m'};
@@ -62,6 +62,7 @@ final class MvStoreEngine implements StorageEngine {
     private final AtomicLong liveBytes = new AtomicLong();
     private final @Nullable Committer committer;
     private long mark; // guarded by writing
+    private volatile Bytes stamp = Bytes.EMPTY; // replaced under writing
     private volatile long durableMark;
     private volatile @Nullable RuntimeException failure;
     private volatile boolean closed;
@@ -80,6 +81,9 @@ final class MvStoreEngine implements StorageEngine {
         byte[] stored = marks.get(MARK_KEY);
         mark = stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
         liveBytes.set(stored == null ? 0 : ByteBuffer.wrap(stored).getLong(Long.BYTES));
+        if (stored != null) {
+            stamp = Bytes.wrap(stored).slice(2 * Long.BYTES, stored.length);
+        }
         durableMark = mark;
         if (file != null) {
             store.sync(); // fails if MVStore skipped damaged chunks while it searched for the newest version
@@ -145,10 +149,26 @@ final class MvStoreEngine implements StorageEngine {
         }
     }
 
+    @Override
+    public void writeStamp(Bytes nextStamp) {
+        long last;
+        synchronized (writing) {
+            stamp = nextStamp;
+            last = mark;
+        }
+        write(new WriteBatch(), last);
+    }
+
+    @Override
+    public Bytes stamp() {
+        return stamp;
+    }
+
     private byte[] markRow() {
-        return ByteBuffer.allocate(2 * Long.BYTES)
+        return ByteBuffer.allocate(2 * Long.BYTES + stamp.length())
                 .putLong(mark)
                 .putLong(liveBytes.get())
+                .put(stamp.toArray())
                 .array();
     }
 

@@ -38,11 +38,12 @@ import org.rocksdb.RocksIterator;
  * and takes one call into native code.
  *
  * <pre>
- * value of the mark's key: mark (8), length of all keys and values (8), RocksDB's sequence number of this write (8)
+ * value of the mark's key: mark (8), length of all keys and values (8), RocksDB's sequence number of this write (8),
+ *                          stamp
  * </pre>
  *
- * <p>The length is valid if no write followed. Otherwise, and if the value has only the mark, as older versions wrote
- * it, the rows are counted when the store is opened.
+ * <p>Length and stamp are valid if no write followed. Otherwise, and if the value has only the mark, as older versions
+ * wrote it, the rows are counted when the store is opened.
  */
 final class RocksEngine implements StorageEngine {
     private static final byte[] MARK_KEY = {0};
@@ -69,6 +70,7 @@ final class RocksEngine implements StorageEngine {
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet(); // open cursors and snapshots
     private volatile long liveBytes = -1; // negative until the rows of a read-only store are counted
     private volatile long mark;
+    private volatile Bytes stamp = Bytes.EMPTY;
     private volatile @Nullable Exception failure;
 
     private RocksEngine(
@@ -129,8 +131,11 @@ final class RocksEngine implements StorageEngine {
     private void load() {
         ByteBuffer record = record(plain);
         mark = record.getLong();
-        if (record.limit() == RECORD_BYTES && record.getLong(2 * Long.BYTES) == db.getLatestSequenceNumber()) {
+        if (record.limit() >= RECORD_BYTES && record.getLong(2 * Long.BYTES) == db.getLatestSequenceNumber()) {
             liveBytes = record.getLong();
+            byte[] rest = new byte[record.limit() - RECORD_BYTES];
+            record.get(RECORD_BYTES, rest);
+            stamp = Bytes.wrap(rest);
         } else if (!readOnly) {
             liveBytes = countLiveBytes();
         }
@@ -138,6 +143,20 @@ final class RocksEngine implements StorageEngine {
 
     @Override
     public synchronized void write(WriteBatch batch, long nextMark) {
+        write(batch, nextMark, stamp);
+    }
+
+    @Override
+    public synchronized void writeStamp(Bytes nextStamp) {
+        write(new WriteBatch(), mark, nextStamp);
+    }
+
+    @Override
+    public Bytes stamp() {
+        return stamp;
+    }
+
+    private void write(WriteBatch batch, long nextMark, Bytes nextStamp) {
         checkWritable();
         Exception before = failure;
         if (before != null) {
@@ -151,10 +170,12 @@ final class RocksEngine implements StorageEngine {
         gate.enter();
         try {
             long nextLiveBytes = liveBytes + sizes.growth(batch);
-            try (org.rocksdb.WriteBatch rows = new org.rocksdb.WriteBatch(encode(batch, nextMark, nextLiveBytes))) {
+            try (org.rocksdb.WriteBatch rows =
+                    new org.rocksdb.WriteBatch(encode(batch, nextMark, nextLiveBytes, nextStamp))) {
                 stalls.write(db, rows);
             }
             mark = nextMark;
+            stamp = nextStamp;
             liveBytes = nextLiveBytes;
             unflushedBytes.addAndGet(batch.sizeBytes());
         } catch (RocksDBException | StorageException e) {
@@ -165,15 +186,16 @@ final class RocksEngine implements StorageEngine {
         }
     }
 
-    private byte[] encode(WriteBatch batch, long nextMark, long nextLiveBytes) {
+    private byte[] encode(WriteBatch batch, long nextMark, long nextLiveBytes, Bytes nextStamp) {
         encoder.begin(batch);
         // A restore writes ascending keys with one mark. Without the mark its tables do not overlap, and RocksDB need
         // not merge them.
-        if (nextMark != mark || !sizes.appendsOnly()) {
-            ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES)
+        if (nextMark != mark || !sizes.appendsOnly() || !stamp.isEmpty() || !nextStamp.isEmpty()) {
+            ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES + nextStamp.length())
                     .putLong(nextMark)
                     .putLong(nextLiveBytes)
-                    .putLong(db.getLatestSequenceNumber() + batch.size() + 1);
+                    .putLong(db.getLatestSequenceNumber() + batch.size() + 1)
+                    .put(nextStamp.toArray());
             encoder.putMark(MARK_KEY, record.array());
         }
         return encoder.finish();

@@ -100,6 +100,28 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
     }
 
     @Test
+    void keepsTheStampBesideTheRows() {
+        Bytes stamp = Bytes.utf8("s".repeat(32));
+        BATCHES.write(engine, 1, 10);
+        engine.flush();
+        assertThat(engine.stamp()).isEqualTo(Bytes.EMPTY);
+        engine.writeStamp(stamp);
+        engine = reopenIfDurable(engine);
+        assertThat(engine.stamp()).isEqualTo(stamp);
+        assertThat(engine.durableMark()).isEqualTo(10);
+
+        BATCHES.write(engine, 11, 20);
+        engine.compact();
+        engine = reopenIfDurable(engine);
+        assertThat(engine.stamp()).isEqualTo(stamp);
+        assertThat(BATCHES.check(engine)).isEqualTo(20);
+
+        engine.writeStamp(Bytes.EMPTY);
+        engine = reopenIfDurable(engine);
+        assertThat(engine.stamp()).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
     void opensFromACheckpoint() {
         BATCHES.write(engine, 1, 100);
         Path copy = temporary.resolve("copy");
