@@ -73,7 +73,7 @@ class Benchmark:
             "seconds": 20 * options.scale,
             "leases": max(1, round(20_000 * options.scale)),
         }
-        self.setup = describe(options) | self.sizes | {"puts": self.requests("put100"), "idle": 30 * options.scale}
+        self.setup = describe(options) | self.sizes | {"puts": self.requests("put100"), "idle": 75 * options.scale}
 
     def requests(self, workload: str) -> int:
         load = pair.WORKLOADS[workload]
