@@ -96,7 +96,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     void checkpoint(Path target);
 
     /**
-     * Returns the approximate size of the live rows. Cheap. Decreases when rows are deleted.
+     * Returns the approximate size of the live rows. Cheap. Decreases when rows are deleted. May be too high before the
+     * first {@link #flush}.
      *
      * @return size in bytes, at most {@link #sizeOnDisk()}
      */

@@ -111,6 +111,7 @@ record StoredMember(
         if (freedBytesMin == 0) {
             return;
         }
+        engine.flush(); // the size in use is known after that
         long size = engine.sizeOnDisk();
         long used = Math.min(size, engine.sizeInUse());
         if (size - used < freedBytesMin) {

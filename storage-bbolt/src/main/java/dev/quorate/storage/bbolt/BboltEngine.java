@@ -68,7 +68,8 @@ final class BboltEngine implements StorageEngine {
     }
 
     /**
-     * Opens the store in a directory, or creates it.
+     * Opens the store in a directory, or creates it. The pages of a large file are still being checked when this method
+     * returns: reads and writes proceed, and the first commit waits.
      *
      * @param phases measures the commits; used by this engine only
      * @throws StorageException if it is in use, cannot be read, or is damaged. It is not changed
@@ -221,6 +222,12 @@ final class BboltEngine implements StorageEngine {
 
     /** Commits all pending changes. The caller holds {@code committing}. */
     private void commit() {
+        try {
+            store.awaitFreePages();
+        } catch (RuntimeException e) {
+            failure = e;
+            throw e;
+        }
         View taken;
         synchronized (writing) {
             check();

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ final class Store implements PageSource, AutoCloseable {
     /** The file grows by this amount, as in etcd. */
     private static final long GROWTH_BYTES = 16 << 20;
 
+    /** A larger file can be read while another thread still looks for its free pages. */
+    private static final long WALKED_AT_ONCE_BYTES_MAX = 16 << 20;
+
     private static final int MARK_AT = Layout.PAGE_HEADER_BYTES + Meta.BYTES;
     private static final int STAMP_AT = MARK_AT + Long.BYTES;
     private static final Bytes META_BUCKET = Bytes.utf8("meta");
@@ -40,7 +45,7 @@ final class Store implements PageSource, AutoCloseable {
     private final List<Bytes> names; // of buckets by number; empty if there is no bucket with the number
     private final PageCache cache;
     private final Deque<Version> versions = new ArrayDeque<>(); // oldest first; the last one is current
-    private final FreePages free;
+    private final CompletableFuture<FreePages> freePages;
     private final int pageBytes;
     private volatile Path path; // for messages
     private long fileBytes;
@@ -48,7 +53,8 @@ final class Store implements PageSource, AutoCloseable {
     private volatile long freeBytes;
     private volatile boolean closed;
 
-    private Store(Disk disk, Path path, BlockFile file, List<Bytes> names, long cacheBytes) throws IOException {
+    private Store(Disk disk, Path path, BlockFile file, List<Bytes> names, long cacheBytes, boolean readOnly)
+            throws IOException {
         this.path = path;
         this.names = names;
         this.file = file;
@@ -62,10 +68,38 @@ final class Store implements PageSource, AutoCloseable {
         } else {
             disk.checkExcludesEtcd();
         }
-        this.free = new FreePages(UsedPages.of(this, meta).missing());
-        countFree();
+        boolean atOnce = readOnly || meta.pages() * pageBytes <= WALKED_AT_ONCE_BYTES_MAX;
+        FreePages found = atOnce ? findFreePages(meta) : null;
         Version first = Version.load(this, meta, 0);
         versions.add(Version.load(this, meta, storedMark(first)));
+        freePages = found != null
+                ? CompletableFuture.completedFuture(found)
+                : CompletableFuture.supplyAsync(() -> findFreePages(meta), Store::startWalk);
+    }
+
+    private static void startWalk(Runnable walk) {
+        Thread thread = new Thread(walk, "quorate-bbolt-walk");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private FreePages findFreePages(Meta meta) {
+        FreePages found = new FreePages(UsedPages.of(this, meta).missing());
+        freeBytes = found.count() * pageBytes;
+        return found;
+    }
+
+    /**
+     * Waits until the free pages are known. No page is written before.
+     *
+     * @throws StorageException if the file cannot be read, or is damaged
+     */
+    FreePages awaitFreePages() {
+        try {
+            return freePages.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof StorageException cause ? cause : e;
+        }
     }
 
     /** Access to the file before its page size is known. */
@@ -102,7 +136,7 @@ final class Store implements PageSource, AutoCloseable {
         BlockFile file = null;
         try {
             file = readOnly ? disk.openReadOnly(path) : disk.open(path);
-            return new Store(disk, path, file, names, cacheBytes);
+            return new Store(disk, path, file, names, cacheBytes, readOnly);
         } catch (IOException e) {
             throw closed(file, new StorageException("cannot open the store " + path + ": " + e.getMessage(), e));
         } catch (RuntimeException e) {
@@ -211,6 +245,7 @@ final class Store implements PageSource, AutoCloseable {
 
     /** Commits changes and measures the phases of the commit. */
     Version commit(Map<Bytes, Rows> changes, long mark, boolean caching, CommitPhases phases) {
+        FreePages free = awaitFreePages();
         phases.start();
         Version base = current();
         free.release(oldestInUse());
@@ -224,7 +259,7 @@ final class Store implements PageSource, AutoCloseable {
             root = TreeUpdate.ofRoot(transaction, root, new Values(values));
         }
         if (before.freeList() != Meta.NO_FREE_LIST) {
-            releaseFreeList(transaction, before.freeList());
+            releaseFreeList(free, transaction, before.freeList());
         }
         transaction.write();
         phases.enter(CommitPhases.Phase.WRITE);
@@ -241,17 +276,13 @@ final class Store implements PageSource, AutoCloseable {
         phases.finish();
         Version next = Version.load(this, meta, mark);
         versions.add(next);
-        countFree();
+        freeBytes = free.count() * pageBytes;
         return next;
     }
 
-    private void releaseFreeList(Transaction transaction, long id) {
+    private void releaseFreeList(FreePages free, Transaction transaction, long id) {
         byte[] header = read(id * pageBytes, Layout.PAGE_HEADER_BYTES);
         free.hold(transaction.id(), id, Layout.readInt(header, Layout.OVERFLOW_AT));
-    }
-
-    private void countFree() {
-        freeBytes = free.count() * pageBytes;
     }
 
     /** Iterates over new values of buckets. */
@@ -300,7 +331,7 @@ final class Store implements PageSource, AutoCloseable {
         return versions.stream().anyMatch(version -> !version.pins().isEmpty());
     }
 
-    /** Returns the size of the pages that the last version does not use. */
+    /** Returns the size of the pages that the last version does not use; 0 until they are known. */
     long freeBytes() {
         return freeBytes;
     }

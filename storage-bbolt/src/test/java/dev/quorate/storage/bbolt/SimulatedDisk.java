@@ -25,6 +25,8 @@ final class SimulatedDisk implements Disk {
     private int operationsLeft = Integer.MAX_VALUE;
     private boolean ignoresSyncs;
 
+    private volatile Runnable beforeRead = () -> {};
+
     SimulatedDisk(Random random) {
         this.random = random;
     }
@@ -52,6 +54,11 @@ final class SimulatedDisk implements Disk {
         byte[] bytes = new byte[Math.toIntExact(content.length)];
         content.read(0, bytes);
         return bytes;
+    }
+
+    /** Sets an action for the thread of each read. It may block. */
+    void beforeRead(Runnable action) {
+        beforeRead = action;
     }
 
     private void change() throws IOException {
@@ -150,6 +157,7 @@ final class SimulatedDisk implements Disk {
 
         @Override
         public void read(long offset, byte[] into) throws IOException {
+            beforeRead.run();
             synchronized (SimulatedDisk.this) {
                 if (operationsLeft == 0) {
                     throw new IOException("the power is off");
