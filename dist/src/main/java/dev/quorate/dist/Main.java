@@ -53,6 +53,7 @@ public final class Main {
      */
     @SuppressWarnings("SystemExitOutsideMain") // the entry point sets the exit code
     public static void main(String[] arguments) {
+        MemoryReturn.start();
         Runtime.getRuntime().halt(run(List.of(arguments), System.getenv(), System.out, System.err));
     }
 

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.dist;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.quorate.log.Logs;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/**
+ * Returns free memory to the operating system when a load has ended.
+ *
+ * <p>G1 shrinks the heap only after it has marked the old generation. Its own periodic marking never starts in a
+ * process with a few requests, and never ends in one without any. Confined to its thread.
+ */
+final class MemoryReturn {
+    static final Duration PERIOD = Duration.ofSeconds(10);
+
+    /** Periods from one return to the next, at least. Marking a large heap costs seconds of CPU time. */
+    static final int PAUSE_PERIODS = 6;
+
+    private static final long GROWTH_BYTES_MIN = 64 << 20;
+
+    private Duration lastCpu = Duration.ZERO;
+    private long smallestHeapBytes;
+    private boolean loaded;
+    private int pause;
+
+    /** Observes this process until it ends. */
+    @SuppressWarnings("FutureReturnValueIgnored") // after a failure, the process only keeps its memory
+    static void start() {
+        MemoryReturn policy = new MemoryReturn();
+        Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task, "quorate-memory");
+                    thread.setDaemon(true);
+                    return thread;
+                })
+                .scheduleWithFixedDelay(policy::observe, PERIOD.toSeconds(), PERIOD.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private void observe() {
+        Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+        if (isDue(cpu, Runtime.getRuntime().totalMemory())) {
+            collect();
+            trim();
+        }
+    }
+
+    /**
+     * Called after each period. Returns whether memory should be returned now: the process has used less than half of a
+     * core in this period, and has used more or has enlarged its heap since the last return.
+     */
+    boolean isDue(Duration cpu, long heapBytes) {
+        boolean calm = cpu.minus(lastCpu).compareTo(PERIOD.dividedBy(2)) < 0;
+        lastCpu = cpu;
+        smallestHeapBytes = Math.min(smallestHeapBytes, heapBytes);
+        loaded |= !calm || heapBytes - smallestHeapBytes > GROWTH_BYTES_MIN;
+        pause = Math.max(0, pause - 1);
+        if (!calm || !loaded || pause > 0) {
+            return false;
+        }
+        loaded = false;
+        pause = PAUSE_PERIODS;
+        smallestHeapBytes = heapBytes;
+        return true;
+    }
+
+    /** Shrinks the heap and frees unreachable direct buffers, unless that would stop all threads. */
+    private static void collect() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        if (isSet(jvm, "UseG1GC") && isSet(jvm, "ExplicitGCInvokesConcurrent")) {
+            System.gc();
+        }
+    }
+
+    private static boolean isSet(HotSpotDiagnosticMXBean jvm, String option) {
+        return Boolean.parseBoolean(jvm.getVMOption(option).getValue());
+    }
+
+    /** Returns the free pages of {@code malloc}, which the compilers, RocksDB and direct buffers leave behind. */
+    private static void trim() {
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "systemTrimNativeHeap",
+                            null,
+                            null);
+        } catch (JMException e) {
+            Logs.of(MemoryReturn.class).debug("this JVM cannot trim the native heap", e);
+        }
+    }
+}
