@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,8 +149,13 @@ class LauncherTest {
         "export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xmx64m', +UseParallelGC, MaxHeapSize=67108864",
         "export JDK_JAVA_OPTIONS='-XX:+UseSerialGC -XX:MaxHeapSize=134217728', +UseParallelGC, MaxHeapSize=134217728",
         "export _JAVA_OPTIONS='-XX:+UseG1GC -Xmx65536K', +UseG1GC, MaxHeapSize=67108864",
-        "export JAVA_TOOL_OPTIONS=-XX:+UseG1GC QUORATE_JAVA_OPTS='-XX:+UseSerialGC -Xmx1g', +UseSerialGC, NewSize=",
-        "ulimit -v 2000000, +UseParallelGC, MaxRAM="
+        "export JAVA_TOOL_OPTIONS=-XX:+UseG1GC QUORATE_JAVA_OPTS='-XX:+UseSerialGC -Xmx1g', +UseSerialGC, MaxNewSize=",
+        "export QUORATE_JAVA_OPTS=-Xmx511m, +UseParallelGC, MaxHeapSize=",
+        "export JAVA_TOOL_OPTIONS='-XX:+UseParallelGC -Xmx512m', +UseG1GC, InitialHeapSize=25165824",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:+UseParallelGC -Xmn200m', +UseParallelGC, MaxNewSize=209715200",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -Xmn200m -XX:MinHeapFreeRatio=60', +UseG1GC, MinHeapFreeRatio=60",
+        "ulimit -v 2000000, +UseParallelGC, MaxRAM=",
+        "ulimit -v 2500000; export QUORATE_JAVA_OPTS=-Xmx512m, +UseG1GC, MaxHeapSize="
     })
     void startsTheJvmBesideOptionsAndLimitsOfTheUser(String commands, String collector, String size)
             throws IOException, InterruptedException {
@@ -179,6 +185,26 @@ class LauncherTest {
 
         assertThat(startAfter("export QUORATE_JAVA_OPTS=" + options).out())
                 .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "17.0.9, '', -XX:SharedArchiveFile=quorated.jsa",
+        "25, '', -XX:AOTCache=quorated.aot",
+        "25, -Xshare:off, -XX:SharedArchiveFile=quorated.jsa",
+        "25, -XX:AOTCacheOutput=own, ''"
+    })
+    void usesTheAotCacheUnlessTheJvmWouldRefuseIt(String version, String options, String archive)
+            throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"" + version + "\"\n", "for word; do echo \"$word\"; done");
+
+        assertThat(startAfter("export QUORATE_JAVA_OPTS=" + options)
+                        .out()
+                        .lines()
+                        .filter(word -> word.contains("/lib/quorated."))
+                        .map(word -> word.replaceAll("=.*/", "="))
+                        .collect(Collectors.joining()))
+                .isEqualTo(archive);
     }
 
     @Test
