@@ -374,7 +374,7 @@ class ArchitectureTest {
                 line("dist.log", "server.config..", FILES, SLF4J, "ch.qos.logback.."),
                 line("dist.proxy", "dist.log dist.settings proxy.. server.config..", SLF4J),
                 line("dist.warmup", "client.. server..", FILES, SLF4J),
-                line("dist", "dist.. server..", SLF4J, "ch.qos.logback.."));
+                line("dist", "dist.. server..", SLF4J, "ch.qos.logback..", "com.sun.management", "javax.management"));
     }
 
     private static Stream<Line> commandLine() {
