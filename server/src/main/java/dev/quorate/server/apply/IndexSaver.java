@@ -25,10 +25,6 @@ public final class IndexSaver {
     private static final Logger LOG = Logs.of(IndexSaver.class);
     private static final long INTERVAL_SECONDS = 2;
     private static final long VERIFIED_BYTES = 16 << 20; // in each interval
-
-    /** The pause after a save is this many times as long as the save, however often clients compact. */
-    private static final int PAUSE_FACTOR = 10;
-
     private static final long FAILURE_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final SavedIndex index; // guarded by this, like the fields below
@@ -109,7 +105,6 @@ public final class IndexSaver {
             if (taken != null) {
                 taken.save();
                 long nanos = clock.monotonicNanos() - start;
-                notBeforeNanos = start + nanos + PAUSE_FACTOR * nanos;
                 LOG.atInfo()
                         .addKeyValue("revision", index.revision())
                         .addKeyValue("took", TimeUnit.NANOSECONDS.toMillis(nanos) + "ms")
