@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
-import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -13,6 +12,10 @@ import org.rocksdb.Options;
 /**
  * Options of RocksDB for this workload: keys mostly increase, rows are read one by one, and compaction of the history
  * deletes them.
+ *
+ * <p>All levels are compressed: most stores are too small to have more than two, and LZ4 costs less than the writes
+ * that it saves. Blocks are small, because the keys of a range are scattered over the revisions, and each costs a
+ * block.
  *
  * <p>Memory: up to three memory tables and a block cache of the same size as one of them. The size is 64 MiB, or less
  * if the memory budget is smaller than 384 MiB, as in a small container.
@@ -35,14 +38,7 @@ final class RocksOptions implements AutoCloseable {
                 .setMaxBackgroundJobs(2)
                 .setBytesPerSync(1 << 20)
                 .setLevelCompactionDynamicLevelBytes(true)
-                .setCompressionPerLevel(List.of(
-                        CompressionType.NO_COMPRESSION,
-                        CompressionType.NO_COMPRESSION,
-                        CompressionType.LZ4_COMPRESSION,
-                        CompressionType.LZ4_COMPRESSION,
-                        CompressionType.LZ4_COMPRESSION,
-                        CompressionType.LZ4_COMPRESSION,
-                        CompressionType.LZ4_COMPRESSION))
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setMaxLogFileSize(1 << 20)
@@ -52,7 +48,8 @@ final class RocksOptions implements AutoCloseable {
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
-                        .setBlockSize(8 << 10)
+                        .setBlockSize(4 << 10)
+                        .setIndexBlockRestartInterval(4)
                         .setFormatVersion(5));
     }
 
