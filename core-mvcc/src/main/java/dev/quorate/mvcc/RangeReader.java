@@ -102,6 +102,7 @@ final class RangeReader {
         private final ResponseMemory memory;
         private final RecordCollector kvs;
         private final @Nullable RecordReferences references;
+        private final ReadAhead ahead = new ReadAhead(records);
         private Bytes lastKey = Bytes.EMPTY; // only of deferred records
         private boolean more;
 
@@ -136,8 +137,11 @@ final class RangeReader {
             if (request.keysOnly()) {
                 kvs.add(withoutValue(Bytes.wrap(key, offset, length), version));
             } else {
-                int size = records.read(version.main(), version.sub());
-                kvs.add(records.array, 0, size);
+                int wanted = ahead.wanted(limit - kvs.size(), bytesMax - bytesBefore);
+                if (wanted > 0) {
+                    announce(Bytes.copyOf(key, offset, length), wanted);
+                }
+                kvs.add(ahead.read(version.main(), version.sub()));
             }
             if (references != null) {
                 references.add(version.main(), version.sub());
@@ -150,6 +154,14 @@ final class RangeReader {
                 kvs.expect(total / kvs.size() > fitting ? fitting * kvs.size() : total);
             }
             return true;
+        }
+
+        private void announce(Bytes from, int wanted) {
+            index.scan(
+                    new KeyRange(from, request.range().end()),
+                    at,
+                    (key, offset, length, version) ->
+                            !passes(request, version) || ahead.announce(version.main(), version.sub()) < wanted);
         }
 
         private RecordPieces.Cursor cursor() {
@@ -189,10 +201,14 @@ final class RangeReader {
 
     private KeyValues collect(List<Hit> hits, RangeRequest request, ResponseMemory memory) {
         RecordCollector kvs = new RecordCollector(memory);
+        ReadAhead ahead = new ReadAhead(records);
         for (Hit hit : hits) {
             if (!request.keysOnly()) {
-                int size = records.read(hit.main(), hit.sub());
-                kvs.add(records.array, 0, size);
+                int wanted = ahead.wanted(hits.size() - kvs.size(), Long.MAX_VALUE);
+                for (Hit coming : hits.subList(kvs.size(), kvs.size() + wanted)) {
+                    ahead.announce(coming.main(), coming.sub());
+                }
+                kvs.add(ahead.read(hit.main(), hit.sub()));
             } else if (request.sortTarget() == SortTarget.VALUE) {
                 kvs.add(RecordReferences.withoutValue(records.borrow(hit.main(), hit.sub()), request));
             } else {

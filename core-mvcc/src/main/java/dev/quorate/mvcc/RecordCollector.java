@@ -25,11 +25,11 @@ final class RecordCollector {
     }
 
     void add(KeyValue value) {
-        Bytes record = value.encode();
-        add(record.sharedArray(), record.sharedOffset(), record.length());
+        add(value.encode());
     }
 
-    void add(byte[] array, int offset, int length) {
+    void add(Bytes record) {
+        int length = record.length();
         size++;
         lengthBytes += 1 + ProtoWriter.varintSize(length) + length;
         if (kept != null && lengthBytes > usedBytes) {
@@ -43,7 +43,7 @@ final class RecordCollector {
             }
         }
         if (kept != null) {
-            kept.add(array, offset, length);
+            kept.add(record);
         } else if (memory.isDropped()) {
             throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception(); // the call has ended
         }

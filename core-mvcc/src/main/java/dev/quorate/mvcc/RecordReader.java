@@ -3,6 +3,7 @@ package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.mvcc.index.MissingRecordException;
+import java.util.List;
 
 /** Reads stored key records into a buffer that is reused. Not thread-safe. */
 abstract class RecordReader {
@@ -16,6 +17,9 @@ abstract class RecordReader {
      * @throws MissingRecordException if it does not exist
      */
     abstract int read(long main, long sub);
+
+    /** Returns the records of the first of some revision keys; possibly none. */
+    abstract List<Bytes> readAhead(List<Bytes> keys);
 
     /** Reads a record and returns a copy. */
     Bytes record(long main, long sub) {

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.mvcc;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.mvcc.index.MissingRecordException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RevisionKeys;
+import java.util.List;
 
 /** Reads records from the storage engine. */
 class StorageRecordReader extends RecordReader {
@@ -27,5 +29,10 @@ class StorageRecordReader extends RecordReader {
             throw new MissingRecordException(main, sub);
         }
         return length;
+    }
+
+    @Override
+    List<Bytes> readAhead(List<Bytes> keys) {
+        return storage.readAhead(Buckets.KEY, keys);
     }
 }

@@ -2,12 +2,16 @@
 package dev.quorate.api.storage;
 
 import dev.quorate.api.bytes.Bytes;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Read access to the current state of a store ({@link StorageEngine}) or to a fixed one ({@link StorageSnapshot}). */
 @API(status = API.Status.EXPERIMENTAL)
 public interface StorageReader {
+    /** Size in bytes of the values after which {@link #readAhead} reads no further row. */
+    int READ_AHEAD_BYTES = 512 << 10;
+
     /**
      * Reads a row.
      *
@@ -34,6 +38,20 @@ public interface StorageReader {
      * @throws StorageException if the storage fails
      */
     int read(Bucket bucket, byte[] key, int keyOffset, int keyLength, byte[] into, int intoOffset);
+
+    /**
+     * Reads rows of a long response together, if that costs the engine less than single reads. The engine may stop at
+     * any row, and does so before one that is missing or cannot be read. The caller reads the remaining rows singly.
+     * The default reads none.
+     *
+     * @param bucket the bucket
+     * @param keys keys of the rows, in any order
+     * @return the values of the first keys, in the order of the keys
+     * @throws StorageException if the storage fails
+     */
+    default List<Bytes> readAhead(Bucket bucket, List<Bytes> keys) {
+        return List.of();
+    }
 
     /**
      * Returns a cursor over a range of rows. Keys are ordered as unsigned bytes.

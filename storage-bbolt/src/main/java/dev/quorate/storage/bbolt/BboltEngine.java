@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class BboltEngine implements StorageEngine {
     static final String FILE = "db";
 
+    private static final int CACHED_ONE_IN = 8; // of the calls of readAhead
+
     private final Disk disk;
     private final Path file;
     private final BboltSettings settings;
@@ -39,6 +42,7 @@ final class BboltEngine implements StorageEngine {
     private final Object committing = new Object();
     private final Object writing = new Object();
     private final List<Store> replaced = new ArrayList<>(); // guarded by committing; closed when they have no reader
+    private final Random admission = new Random(0);
     private final Committer committer;
     private final CommitPhases phases; // guarded by committing
     private final Defragmentation defragmentation;
@@ -432,6 +436,20 @@ final class BboltEngine implements StorageEngine {
         View pinned = pin(counter);
         try {
             return pinned.read(bucket, key, keyOffset, keyLength, into, intoOffset);
+        } finally {
+            pinned.version().pins().remove(counter);
+        }
+    }
+
+    @Override
+    public List<Bytes> readAhead(Bucket bucket, List<Bytes> keys) {
+        checkBucket(bucket);
+        int counter = Pins.counter();
+        View pinned = pin(counter);
+        try {
+            // A cached leaf evicts another, and the collector has to copy it. Ranges that are repeated still get
+            // cached.
+            return pinned.readAhead(bucket, keys, admission.nextInt(CACHED_ONE_IN) == 0);
         } finally {
             pinned.version().pins().remove(counter);
         }

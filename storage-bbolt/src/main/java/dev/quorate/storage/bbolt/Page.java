@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leaf or branch with verified header and elements: keys and values are stored without gaps, and the page is not
@@ -224,6 +225,13 @@ final class Page {
             }
         }
         return -1 - low;
+    }
+
+    /** Returns the value of a key in a leaf; null if the leaf does not contain it. */
+    @Nullable
+    Bytes find(Bytes key) {
+        int row = search(key.sharedArray(), key.sharedOffset(), key.length());
+        return row < 0 ? null : value(row);
     }
 
     /** Returns the index of the child of a branch below which a key is stored. */

@@ -31,6 +31,11 @@ final class PendingChanges {
     record Change(
             long batch, byte @Nullable [] value, @Nullable Change before) {
         @Nullable
+        Bytes bytes() {
+            return value == null ? null : Bytes.wrap(value);
+        }
+
+        @Nullable
         Change asOf(long lastBatch) {
             Change change = this;
             while (change != null && change.batch > lastBatch) {

@@ -102,12 +102,18 @@ final class Version {
 
     /** Returns the leaf that contains a key if the key exists. */
     Page leaf(BucketRoot root, byte[] key, int offset, int length) {
+        return leaf(root, key, offset, length, true);
+    }
+
+    /** Returns the same leaf, and adds it to the cache only if {@code caching}. */
+    Page leaf(BucketRoot root, byte[] key, int offset, int length, boolean caching) {
         Page page = top(root);
         for (int height = 0; !page.isLeaf(); height++) {
             if (height == HEIGHT_MAX) {
                 throw page.damaged("is more than " + HEIGHT_MAX + " levels below its root");
             }
-            page = page(page.child(page.childIndex(key, offset, length)));
+            long child = page.child(page.childIndex(key, offset, length));
+            page = caching ? page(child) : pageOfScan(child);
         }
         return page;
     }

@@ -3,6 +3,9 @@ package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.StorageReader;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,17 +59,46 @@ record View(Version version, @Nullable PendingChanges committing, PendingChanges
         if (isChanged(number)) {
             PendingChanges.Change change = change(number, key.toArray());
             if (change != null) {
-                byte[] value = change.value();
-                return value == null ? null : Bytes.wrap(value);
+                return change.bytes();
             }
         }
         Version.BucketRoot root = version.root(number);
         if (root == null) {
             return null;
         }
-        Page leaf = version.leaf(root, key.sharedArray(), key.sharedOffset(), key.length());
-        int row = leaf.search(key.sharedArray(), key.sharedOffset(), key.length());
-        return row < 0 ? null : leaf.value(row);
+        return version.leaf(root, key.sharedArray(), key.sharedOffset(), key.length())
+                .find(key);
+    }
+
+    /** Reads rows without a copy. Adjacent rows share one read of their leaf. */
+    List<Bytes> readAhead(Bucket bucket, List<Bytes> keys, boolean caching) {
+        int number = bucket.number();
+        Version.BucketRoot root = version.root(number);
+        List<Bytes> values = new ArrayList<>(keys.size());
+        Page leaf = null;
+        long bytes = 0;
+        for (Bytes key : keys) {
+            PendingChanges.Change change = isChanged(number) ? change(number, key.toArray()) : null;
+            Bytes value = null;
+            if (change != null) {
+                value = change.bytes();
+            } else if (root != null) {
+                value = leaf == null ? null : leaf.find(key);
+                if (value == null) {
+                    leaf = version.leaf(root, key.sharedArray(), key.sharedOffset(), key.length(), caching);
+                    value = leaf.find(key);
+                    bytes += leaf.memoryBytes(); // the value refers to it
+                }
+            }
+            if (value == null) {
+                break;
+            }
+            values.add(value);
+            if (bytes > StorageReader.READ_AHEAD_BYTES) {
+                break;
+            }
+        }
+        return values;
     }
 
     /** Returns the rows of a range; those without a value are deleted. */

@@ -12,6 +12,11 @@ final class BboltEngineTest extends DurableStorageEngineContract {
      * member replays the log from there.
      */
     @Override
+    protected boolean readsAhead() {
+        return true;
+    }
+
+    @Override
     protected long oldestAfterChangedByte(long last) {
         return last - 100;
     }

@@ -14,8 +14,10 @@ import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -48,6 +50,7 @@ import org.rocksdb.RocksIterator;
 final class RocksEngine implements StorageEngine {
     private static final byte[] MARK_KEY = {0};
     private static final String FILES_VERSION = "rocksdb.current-super-version-number";
+    private static final int CACHED_ONE_IN = 8; // of the calls of readAhead
     private static final int RECORD_BYTES = 3 * Long.BYTES;
     private static final int KEY_OVERHEAD_BYTES = 9; // in a table: the bucket, and RocksDB's sequence number and type
 
@@ -65,6 +68,10 @@ final class RocksEngine implements StorageEngine {
             .setCanceled(false);
     private final ReadOptions plain = new ReadOptions().setVerifyChecksums(true);
     private final ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
+    private final ReadOptions ahead =
+            new ReadOptions().setValueSizeSoftLimit(READ_AHEAD_BYTES).setFillCache(false);
+    private final ReadOptions aheadCaching = new ReadOptions(ahead).setFillCache(true);
+    private final Random admission = new Random(0);
     private final BatchEncoder encoder = new BatchEncoder();
     private final AtomicLong unflushedBytes = new AtomicLong();
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet(); // open cursors and snapshots
@@ -324,6 +331,32 @@ final class RocksEngine implements StorageEngine {
     }
 
     @Override
+    public List<Bytes> readAhead(Bucket bucket, List<Bytes> keys) {
+        checkKnown(bucket);
+        List<byte[]> rows = new ArrayList<>(keys.size());
+        for (int i = 0; i < keys.size() && !keys.get(i).isEmpty(); i++) {
+            rows.add(prefixed(bucket, keys.get(i)));
+        }
+        // Caching a block costs a fifth of its read, and evicts another. Ranges that are repeated still get cached.
+        ReadOptions how = admission.nextInt(CACHED_ONE_IN) == 0 ? aheadCaching : ahead;
+        gate.enter();
+        try {
+            List<Bytes> values = new ArrayList<>(rows.size());
+            for (byte[] value : rows.isEmpty() ? rows : db.multiGetAsList(how, rows)) {
+                if (value == null) {
+                    break; // missing, damaged or beyond the limit of bytes
+                }
+                values.add(Bytes.wrap(value));
+            }
+            return values;
+        } catch (RocksDBException e) {
+            throw failed(e);
+        } finally {
+            gate.leave();
+        }
+    }
+
+    @Override
     public Cursor scan(Bucket bucket, Bytes from, @Nullable Bytes to, boolean reverse) {
         return scan(plain, bucket, from, to, reverse);
     }
@@ -527,6 +560,8 @@ final class RocksEngine implements StorageEngine {
             stalls.close();
             defragmentation.close();
             plain.close();
+            ahead.close();
+            aheadCaching.close();
             persisted.close();
             options.close();
             lock.close();

@@ -15,6 +15,11 @@ final class RocksEngineTest extends DurableStorageEngineContract {
      * an earlier, consistent state: the member replays the log from there or refuses to start.
      */
     @Override
+    protected boolean readsAhead() {
+        return true;
+    }
+
+    @Override
     protected long oldestAfterChangedByte(long last) {
         return 0;
     }

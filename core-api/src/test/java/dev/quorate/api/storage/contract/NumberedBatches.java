@@ -124,6 +124,10 @@ public final class NumberedBatches {
     }
 
     private static void checkRows(StorageReader store, Bucket bucket, Map<Bytes, Bytes> expected) {
+        List<Bytes> ahead = store.readAhead(bucket, List.copyOf(expected.keySet()));
+        assertThat(ahead)
+                .as("rows of %s that were read ahead", bucket.name())
+                .isEqualTo(List.copyOf(expected.values()).subList(0, ahead.size()));
         List<Map.Entry<Bytes, Bytes>> found = new ArrayList<>();
         try (StorageReader.Cursor cursor = store.scan(bucket, Bytes.EMPTY, null, false)) {
             while (cursor.next()) {

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +132,49 @@ public abstract class StorageEngineContract {
         return keys(engine, A, bytes(from), to == null ? null : bytes(to), reverse).stream()
                 .map(Bytes::toUtf8)
                 .toList();
+    }
+
+    /**
+     * Returns whether the engine implements {@link StorageReader#readAhead}.
+     *
+     * @return false by default
+     */
+    protected boolean readsAhead() {
+        return false;
+    }
+
+    @Test
+    void readsAheadUpToAMissingRow() {
+        WriteBatch batch = new WriteBatch();
+        for (int i = 100; i < 200; i++) {
+            batch.put(A, bytes("k" + i), bytes("v".repeat(i)));
+        }
+        engine.write(batch, 1);
+        engine.flush();
+        engine.write(new WriteBatch().put(A, bytes("k150"), Bytes.EMPTY).delete(A, bytes("k101")), 2);
+        for (String missing : List.of("k101", "other", "")) {
+            List<Bytes> keys = Stream.of("k199", "k150", "k100", "k102", "k100", missing, "k103")
+                    .map(Bytes::utf8)
+                    .toList();
+            List<Bytes> values = engine.readAhead(A, keys);
+            assertThat(values).hasSizeBetween(readsAhead() ? 5 : 0, 5);
+            for (int i = 0; i < values.size(); i++) {
+                assertThat(values.get(i)).isEqualTo(engine.get(A, keys.get(i)));
+            }
+        }
+        assertThat(engine.readAhead(A, List.of())).isEmpty();
+        assertThat(engine.readAhead(B, List.of(bytes("k100")))).isEmpty();
+    }
+
+    @Test
+    void readsAheadOnlyALimitedNumberOfBytes() {
+        List<Bytes> keys = new ArrayList<>();
+        for (int i = 10; i < 50; i++) {
+            keys.add(bytes("k" + i));
+            engine.write(new WriteBatch().put(A, bytes("k" + i), Bytes.wrap(new byte[100_000])), i);
+        }
+        engine.flush();
+        assertThat(engine.readAhead(A, keys).size()).isLessThanOrEqualTo(StorageReader.READ_AHEAD_BYTES / 100_000 + 1);
     }
 
     @Test
