@@ -8,6 +8,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 
 /**
  * Options of RocksDB for this workload: keys mostly increase, rows are read one by one, and compaction of the history
@@ -23,6 +24,8 @@ import org.rocksdb.Options;
 final class RocksOptions implements AutoCloseable {
     private final Cache cache;
     private final BloomFilter filter = new BloomFilter(10);
+    // A table that ended with the rows of the next bucket would overlap all later revisions, and be merged with them.
+    private final SstPartitionerFixedPrefixFactory tablePerBucket = new SstPartitionerFixedPrefixFactory(1);
     private final Options options;
 
     RocksOptions(long budgetBytes) {
@@ -51,6 +54,7 @@ final class RocksOptions implements AutoCloseable {
                         .setBlockSize(4 << 10)
                         .setIndexBlockRestartInterval(4)
                         .setFormatVersion(5));
+        options.setSstPartitionerFactory(tablePerBucket);
     }
 
     Options options() {
@@ -60,6 +64,7 @@ final class RocksOptions implements AutoCloseable {
     @Override
     public void close() {
         options.close();
+        tablePerBucket.close();
         filter.close();
         cache.close();
     }

@@ -3,6 +3,7 @@ package dev.quorate.storage.rocksdb;
 
 import static dev.quorate.api.storage.contract.NumberedBatches.BUCKETS;
 import static dev.quorate.api.storage.contract.NumberedBatches.ROWS;
+import static dev.quorate.api.storage.contract.NumberedBatches.TURNS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,6 +51,17 @@ class RocksTablesTest {
     void compressesNewTables() {
         try (RocksEngine engine = filled()) {
             assertThat(engine.sizeOnDisk()).isLessThan(COUNT * VALUE_BYTES * 45 / 100);
+        }
+    }
+
+    @Test
+    void mergesEachBucketIntoTablesOfItsOwn() {
+        try (RocksEngine engine = filled()) {
+            engine.write(new WriteBatch().put(TURNS, keys.get(0), Bytes.EMPTY), 2);
+            engine.compact();
+            assertThat(engine.db().getLiveFilesMetaData())
+                    .hasSize(3)
+                    .allMatch(table -> table.smallestKey()[0] == table.largestKey()[0]);
         }
     }
 
