@@ -30,11 +30,12 @@ final class EventBatches {
      * @param events the events
      * @param bytes their size in the encoded response
      * @param firstRevision revision of the first event
+     * @param revisions number of revisions that have events
      * @param holders number of places in queues that refer to the batch
      */
-    record Batch(Events events, long bytes, long firstRevision, AtomicInteger holders) {
-        Batch(Events events, long bytes, long firstRevision) {
-            this(events, bytes, firstRevision, new AtomicInteger());
+    record Batch(Events events, long bytes, long firstRevision, int revisions, AtomicInteger holders) {
+        Batch(Events events, long bytes, long firstRevision, int revisions) {
+            this(events, bytes, firstRevision, revisions, new AtomicInteger());
         }
     }
 
@@ -152,7 +153,7 @@ final class EventBatches {
             }
             if (revision != lastRevision) {
                 if (revisions == revisionsMax) {
-                    batches.add(batch(encoded, firstRevision));
+                    batches.add(batch(encoded, firstRevision, revisions));
                     encoded = new ArrayList<>();
                     revisions = 0;
                 }
@@ -165,17 +166,17 @@ final class EventBatches {
             encoded.add(EventVariant.hasPrevious(variant) ? event.withPrevious() : event.plain());
         }
         if (!encoded.isEmpty()) {
-            batches.add(batch(encoded, firstRevision));
+            batches.add(batch(encoded, firstRevision, revisions));
         }
         return batches;
     }
 
-    private static Batch batch(List<Bytes> encoded, long firstRevision) {
+    private static Batch batch(List<Bytes> encoded, long firstRevision, int revisions) {
         long bytes = 0;
         for (Bytes event : encoded) {
             bytes += encodedSize(event);
         }
-        return new Batch(Events.ofEncoded(encoded), bytes, firstRevision);
+        return new Batch(Events.ofEncoded(encoded), bytes, firstRevision, revisions);
     }
 
     /** Returns the size of an event as a field of a response. */

@@ -16,6 +16,9 @@ import java.util.List;
  * {@code server/etcdserver/api/v3rpc/watch.go}, {@code sendFragments}.
  */
 final class Fragments {
+    /** Upper bound of the size of a response without its events. */
+    static final int FRAME_BYTES_MAX = 64;
+
     private static final int FLAG_BYTES = 2;
 
     private Fragments() {}

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.QueueRoom;
 import dev.quorate.api.message.WatchMessages;
+import dev.quorate.api.model.Events;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.watch.EventBatches.Batch;
 import java.util.ArrayDeque;
@@ -14,18 +18,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pending responses of a stream, bounded in bytes. Thread-safe. Lock order: the lock of the hub before this one.
  *
- * <p>Consecutive responses with the same events, for several watchers of the stream, share one batch, which counts
- * once. In the {@link QueueRoom}, a batch counts once for all streams.
+ * <p>A batch that is added for several watchers of the stream in a row counts once. In the {@link QueueRoom}, a batch
+ * counts once for all streams.
+ *
+ * <p><b>Joining.</b> While the consumer is behind, a batch joins the last pending response of its watcher, which then
+ * gets the later header. The events thereby overtake those of other watchers, but no other kind of response: a client
+ * that received a progress notification after later events would resume too early.
  */
 final class ResponseQueue {
     /** Estimated overhead of a response in bytes, in addition to its events. */
     private static final int RESPONSE_BYTES = 128;
 
-    private final long bytesMax;
+    /** Estimated overhead of a batch that joins a response. */
+    private static final int JOIN_BYTES = 8;
+
+    /** Estimated overhead of a batch in a queue. */
+    private static final int PART_BYTES = 64;
+
+    /** Limit for the events of a joined response. It stays small in terms of the memory budget. */
+    private static final long JOINED_BYTES_MAX = MemoryShare.SMALL_BYTES / 2;
+
+    private final WatchSettings settings;
+    private final long joinedBytesMax;
     private final QueueRoom room;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long bytes;
     private boolean closed;
+
+    /** The batch that was added last, while a response contains it. */
+    private @Nullable Part lastPart;
+
+    /** Number of responses so far that events must not overtake. */
+    private long barriers;
 
     /** The consumer has found the queue empty, so the next response triggers its callback. */
     private boolean consumerWaiting = true;
@@ -41,12 +65,77 @@ final class ResponseQueue {
      */
     record Taken(@Nullable WatchResponse response, boolean hasRoomAgain) {}
 
-    private record Entry(WatchResponse response, @Nullable Batch batch) {}
-
     private static final Taken NOTHING = new Taken(null, false);
 
-    ResponseQueue(long bytesMax, QueueRoom room) {
-        this.bytesMax = bytesMax;
+    /** A batch, and the number of pending responses that contain it. */
+    private static final class Part {
+        final Batch batch;
+        int responses;
+
+        Part(Batch batch) {
+            this.batch = batch;
+        }
+    }
+
+    /** A pending response. Guarded by the lock of its queue. */
+    static final class Entry {
+        private final long watchId;
+        private final long barriersBefore;
+        private ResponseHeader header;
+        private List<Part> parts = List.of();
+        private long eventBytes;
+        private int revisions;
+
+        /** Null while batches may join, and after the entry has left the queue. */
+        private @Nullable WatchResponse response;
+
+        private Entry(long watchId, ResponseHeader header, long barriersBefore) {
+            this.watchId = watchId;
+            this.header = header;
+            this.barriersBefore = barriersBefore;
+        }
+
+        private boolean isOpen() {
+            return response == null && !parts.isEmpty();
+        }
+
+        private void add(Part part) {
+            if (parts.isEmpty()) {
+                parts = List.of(part);
+            } else {
+                parts = parts.size() == 1 ? new ArrayList<>(parts) : parts;
+                parts.add(part);
+            }
+            eventBytes += part.batch.bytes();
+            revisions += part.batch.revisions();
+        }
+
+        /** Returns the response. No batch can join it afterwards. */
+        private WatchResponse seal() {
+            if (response == null) {
+                response = Fragments.response(header, watchId, false, events());
+            }
+            return response;
+        }
+
+        private Events events() {
+            if (parts.size() == 1) {
+                return parts.get(0).batch.events();
+            }
+            List<Bytes> joined = new ArrayList<>(parts.size());
+            for (Part part : parts) {
+                List<Bytes> events = part.batch.events().encoded();
+                for (int i = 0; i < events.size(); i++) {
+                    joined.add(events.get(i));
+                }
+            }
+            return Events.ofEncoded(joined);
+        }
+    }
+
+    ResponseQueue(WatchSettings settings, QueueRoom room) {
+        this.settings = settings;
+        this.joinedBytesMax = Math.min(JOINED_BYTES_MAX, settings.fragmentBytes() - Fragments.FRAME_BYTES_MAX);
         this.room = room;
     }
 
@@ -57,19 +146,19 @@ final class ResponseQueue {
 
     /** Returns whether there is room for a batch. If not, {@link #take} reports when there is. */
     synchronized boolean hasRoom(@Nullable Batch batch) {
-        boolean repeated = batch != null && isIn(entries.peekLast(), batch);
+        boolean repeated = batch != null && isLast(batch);
         long own = repeated ? bytes - Objects.requireNonNull(batch).bytes() : bytes;
         long added = RESPONSE_BYTES + (batch == null || repeated ? 0 : batch.bytes());
-        if (closed || (own < bytesMax && room.mayGrow(own, added))) {
+        if (closed || (own < settings.queueBytesMax() && room.mayGrow(own, added))) {
             return true;
         }
         // Half empty, so that a watcher does not resume for a single response.
-        resumeBytes = Math.min(bytes, bytesMax) / 2;
+        resumeBytes = Math.min(bytes, settings.queueBytesMax()) / 2;
         return false;
     }
 
     /**
-     * Adds a response, even if the queue is full.
+     * Adds a response that later events neither join nor overtake, even if the queue is full.
      *
      * @param batch contains the events of the response; null if it has none
      * @return whether the callback of the consumer is due
@@ -78,23 +167,68 @@ final class ResponseQueue {
         if (closed) {
             return false;
         }
-        long taken = RESPONSE_BYTES;
-        bytes += RESPONSE_BYTES;
-        if (batch != null && !isIn(entries.peekLast(), batch)) {
-            bytes += batch.bytes();
-            taken += batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0;
+        Entry entry = new Entry(response.watchId(), response.header(), barriers++);
+        entry.response = response;
+        return append(entry, batch);
+    }
+
+    /**
+     * Adds the events of a watcher, even if the queue is full. They join its last response, or start a new one.
+     *
+     * @return whether the callback of the consumer is due
+     */
+    synchronized boolean addEvents(Watcher watcher, Batch batch, ResponseHeader header) {
+        if (closed) {
+            return false;
         }
-        room.take(taken);
-        entries.add(new Entry(response, batch));
+        Entry last = watcher.lastEntry;
+        if (last != null && mayJoin(last, batch)) {
+            last.header = header;
+            count(last, batch, JOIN_BYTES);
+            return false;
+        }
+        Entry entry = new Entry(watcher.id, header, barriers);
+        watcher.lastEntry = entry;
+        return append(entry, batch);
+    }
+
+    private boolean mayJoin(Entry entry, Batch batch) {
+        return entries.size() >= settings.joinFromResponses()
+                && entry.isOpen()
+                && entry.barriersBefore == barriers
+                && entry.eventBytes + batch.bytes() < joinedBytesMax
+                && entry.revisions + batch.revisions() <= settings.batchRevisionsMax();
+    }
+
+    private boolean append(Entry entry, @Nullable Batch batch) {
+        count(entry, batch, RESPONSE_BYTES);
+        entries.add(entry);
         boolean callbackDue = consumerWaiting;
         consumerWaiting = false;
         return callbackDue;
     }
 
-    /** Returns the size of the first response; 0 if there is none. */
+    /** Adds a batch to an entry, and counts the memory. */
+    private void count(Entry entry, @Nullable Batch batch, int overheadBytes) {
+        long taken = overheadBytes;
+        bytes += overheadBytes;
+        if (batch != null) {
+            if (!isLast(batch)) {
+                lastPart = new Part(batch);
+                bytes += batch.bytes();
+                taken += PART_BYTES + (batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0);
+            }
+            Part part = Objects.requireNonNull(lastPart);
+            part.responses++;
+            entry.add(part);
+        }
+        room.take(taken);
+    }
+
+    /** Returns the size of the first response, which no longer grows; 0 if there is none. */
     synchronized long nextBytes() {
         Entry first = entries.peek();
-        return first == null ? 0 : WatchMessages.sizeMax(first.response);
+        return first == null ? 0 : WatchMessages.sizeMax(first.seal());
     }
 
     /** Takes the first response. */
@@ -113,15 +247,22 @@ final class ResponseQueue {
 
     private WatchResponse removeFirst() {
         Entry entry = entries.remove();
-        Batch batch = entry.batch;
-        long released = RESPONSE_BYTES;
-        bytes -= RESPONSE_BYTES;
-        if (batch != null && !isIn(entries.peek(), batch)) {
-            bytes -= batch.bytes();
-            released += batch.holders().decrementAndGet() == 0 ? batch.bytes() : 0;
+        WatchResponse response = entry.seal();
+        long released = RESPONSE_BYTES + (long) JOIN_BYTES * Math.max(0, entry.parts.size() - 1);
+        bytes -= released;
+        for (Part part : entry.parts) {
+            if (--part.responses == 0) {
+                Batch batch = part.batch;
+                bytes -= batch.bytes();
+                released += PART_BYTES + (batch.holders().decrementAndGet() == 0 ? batch.bytes() : 0);
+                lastPart = part.equals(lastPart) ? null : lastPart;
+            }
         }
         room.release(released);
-        return entry.response;
+        // The watcher still refers to the entry, and must not keep the events in memory.
+        entry.parts = List.of();
+        entry.response = null;
+        return response;
     }
 
     /** Closes the queue and returns the responses that were in it. */
@@ -135,7 +276,7 @@ final class ResponseQueue {
     }
 
     @SuppressWarnings("ReferenceEquality") // compared by identity, because comparing the events would be too slow
-    private static boolean isIn(@Nullable Entry entry, Batch batch) {
-        return entry != null && entry.batch == batch;
+    private boolean isLast(Batch batch) {
+        return lastPart != null && lastPart.batch == batch;
     }
 }

@@ -56,10 +56,10 @@ final class ResponseSender {
         if (batch.holders().get() == 0 && !room.admits(batch.bytes(), stream.live)) {
             return Outcome.NO_MEMORY;
         }
-        if (watcher.fragment) {
+        if (watcher.fragment && Fragments.FRAME_BYTES_MAX + batch.bytes() >= fragmentBytes) {
             Fragments.split(header, watcher.id, batch, fragmentBytes).forEach(part -> add(stream, part, batch));
-        } else {
-            add(stream, Fragments.response(header, watcher.id, false, batch.events()), batch);
+        } else if (stream.queue.addEvents(watcher, batch, header)) {
+            addAvailable(stream);
         }
         watcher.idle = false;
         metrics.pendingEvents.add(batch.events().size());
@@ -109,11 +109,15 @@ final class ResponseSender {
 
     private void add(HubStream stream, WatchResponse response, EventBatches.@Nullable Batch batch) {
         if (stream.queue.add(response, batch)) {
-            if (available.isEmpty()) {
-                available = new ArrayList<>();
-            }
-            available.add(stream);
+            addAvailable(stream);
         }
+    }
+
+    private void addAvailable(HubStream stream) {
+        if (available.isEmpty()) {
+            available = new ArrayList<>();
+        }
+        available.add(stream);
     }
 
     /** Returns and clears the list of streams with a due callback. */

@@ -136,7 +136,7 @@ public final class WatchHub implements Watches {
             HubStream stream = new HubStream(
                     operations,
                     onAvailable,
-                    new ResponseQueue(settings.queueBytesMax(), room),
+                    new ResponseQueue(settings, room),
                     number,
                     settings.progressNanos() + jitter);
             streams.add(stream);

@@ -9,7 +9,8 @@ import org.apiguardian.api.API;
  * @param queueBytesMax maximum size of the pending responses of a stream; a single response may exceed it
  * @param fragmentBytes size from which on a response is split, for watchers that request fragments; in etcd the request
  *     size limit plus 512 KiB
- * @param batchRevisionsMax maximum number of revisions in a response that is read from the history
+ * @param batchRevisionsMax maximum number of revisions in a response
+ * @param joinFromResponses number of pending responses of a stream from which on revisions are joined
  * @param scanChangesMax maximum number of changes read from the history at a time
  * @param scanBytesMax maximum size of the matching changes read at a time; a single revision may exceed it
  * @param progressNanos interval of progress notifications; each stream adds up to a tenth
@@ -19,6 +20,7 @@ public record WatchSettings(
         long queueBytesMax,
         long fragmentBytes,
         int batchRevisionsMax,
+        int joinFromResponses,
         int scanChangesMax,
         long scanBytesMax,
         long progressNanos) {
@@ -30,6 +32,6 @@ public record WatchSettings(
      * @return the settings
      */
     public static WatchSettings of(long requestBytesMax, long progressNanos) {
-        return new WatchSettings(2 << 20, requestBytesMax + (512 << 10), 1000, 8192, 1 << 20, progressNanos);
+        return new WatchSettings(2 << 20, requestBytesMax + (512 << 10), 1000, 16, 8192, 1 << 20, progressNanos);
     }
 }

@@ -56,6 +56,9 @@ final class Watcher {
     /** Whether it has received no events since the last progress tick. */
     boolean idle = true;
 
+    /** Its last response with events, which later revisions may join; maintained by {@link ResponseQueue}. */
+    ResponseQueue.@Nullable Entry lastEntry;
+
     /** The group that contains it, and its index there; maintained by {@link WatcherGroup}. */
     @Nullable
     WatcherGroup group;

@@ -31,7 +31,7 @@ class FragmentsTest {
             long id = random.nextInt(400) - 3L;
             long limit = 100L + random.nextInt(600);
             long bytes = events.stream().mapToLong(EventBatches::encodedSize).sum();
-            EventBatches.Batch batch = new EventBatches.Batch(Events.ofEncoded(events), bytes, 1);
+            EventBatches.Batch batch = new EventBatches.Batch(Events.ofEncoded(events), bytes, 1, 1);
             List<WatchResponse> fragments = Fragments.split(header, id, batch, limit);
             assertThat(fragments.stream().map(WatchResponse::events).map(Events::encoded))
                     .as("seed %s", seed)

@@ -15,10 +15,11 @@ import org.junit.jupiter.api.Test;
 
 /** Checks when the queue is full, and when it wakes up its consumer and its producer. */
 class ResponseQueueTest {
-    private final ResponseQueue queue = new ResponseQueue(1000, new QueueRoom(new MemoryBudget(1 << 30)));
+    private final ResponseQueue queue = new ResponseQueue(
+            new WatchSettings(1000, 1 << 20, 1000, 16, 50, 5_000, 1000), new QueueRoom(new MemoryBudget(1 << 30)));
 
     private static Batch events(int bytes) {
-        return new Batch(Events.ofEncoded(List.of(Bytes.wrap(new byte[bytes]))), bytes, 2);
+        return new Batch(Events.ofEncoded(List.of(Bytes.wrap(new byte[bytes]))), bytes, 2, 1);
     }
 
     private static WatchResponse response(Batch batch) {

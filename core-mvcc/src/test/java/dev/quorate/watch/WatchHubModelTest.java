@@ -4,9 +4,11 @@ package dev.quorate.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.EventType;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +57,7 @@ class WatchHubModelTest {
         final WatchModel model = new WatchModel(history, batchRevisionsMax, share().limitBytes());
         final HubStream stream;
         boolean available;
+        Consumer<WatchResponse> check = response -> {};
 
         Client(WatchHub hub) {
             this.stream = hub.open(() -> available = true);
@@ -66,6 +70,7 @@ class WatchHubModelTest {
                 return false;
             }
             model.take(response);
+            check.accept(response);
             return true;
         }
     }
@@ -99,6 +104,60 @@ class WatchHubModelTest {
         assertThat(refusals).isPositive();
     }
 
+    /** No watcher reads history here, so a response with several revisions was joined in the queue. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void slowReadersGetJoinedRevisionsAndFastOnesDoNot(long seed) {
+        Random random = new Random(seed);
+        batchRevisionsMax = 2 + random.nextInt(30);
+        int fragmentBytes = seed % 2 == 0 ? 300 : 1_000_000;
+        WatchHub hub = hub(new WatchSettings(1 << 24, fragmentBytes, batchRevisionsMax, 4, 100, 1 << 20, 100));
+        int[] joined = new int[3];
+        for (int i = 0; i < joined.length; i++) {
+            int index = i;
+            Client client = new Client(hub);
+            client.check = response -> joined[index] += isJoined(response, fragmentBytes) ? 1 : 0;
+            clients.add(client);
+        }
+        for (int step = 0; step < 400; step++) {
+            Client client = clients.get(random.nextInt(clients.size()));
+            if (step < 20 || random.nextInt(30) == 0) {
+                WatchCreateRequest request = request(random).from(0);
+                client.model.created(request, history.revision());
+                client.stream.create(request);
+            } else if (random.nextInt(20) == 0) {
+                client.stream.requestProgress();
+                hub.tickProgress(step);
+            }
+            commit(random);
+            hub.onCommitted(List.of(published.remove()));
+            while (clients.get(0).poll()) {}
+            for (int i = random.nextInt(4); i > 0 && clients.get(1).poll(); i--) {}
+        }
+        assertThat(hub.catchUp()).isFalse();
+        finish(hub);
+        assertThat(history.scans).isZero();
+        assertThat(joined[0]).as("joined for the fast reader").isZero();
+        assertThat(joined[1]).as("joined for the slow reader").isPositive();
+        assertThat(joined[2]).as("joined for the reader that starts at the end").isPositive();
+    }
+
+    /** Checks the header and size of a response to a synced watcher, and returns whether it has several revisions. */
+    private static boolean isJoined(WatchResponse response, int fragmentBytes) {
+        if (response.events().isEmpty()) {
+            return false;
+        }
+        long last = response.events().get(response.events().size() - 1).kv().modRevision();
+        assertThat(response.header().revision()).isEqualTo(last);
+        if (response.events().get(0).kv().modRevision() == last) {
+            return false;
+        }
+        ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));
+        WatchMessages.write(writer, response);
+        assertThat(writer.toBytes().length()).isLessThan(fragmentBytes);
+        return true;
+    }
+
     private MemoryShare share() {
         return memory.share(MemoryBudget.Use.WATCHES);
     }
@@ -123,15 +182,13 @@ class WatchHubModelTest {
         batchRevisionsMax = 1 + random.nextInt(4);
         WatchSettings settings = new WatchSettings(
                 500 + random.nextInt(50 * valueLengthMax),
-                random.nextBoolean() ? 150 : 1_000_000,
+                random.nextBoolean() ? 150 + random.nextInt(200) : 1_000_000,
                 batchRevisionsMax,
+                1 + random.nextInt(8),
                 1 + random.nextInt(6),
                 1 + random.nextInt(300),
                 100);
-        WatchHub hub =
-                new WatchHub(source(), ResponseHeader::ofRevision, settings, memory, Metrics.NONE, () -> {}, cause -> {
-                    throw new AssertionError(cause);
-                });
+        WatchHub hub = hub(settings);
         clients.add(new Client(hub));
         for (int step = 0; step < STEPS; step++) {
             step(hub, random, step);
@@ -141,6 +198,17 @@ class WatchHubModelTest {
         }
         published.clear();
         hub.onRestored(source());
+        finish(hub);
+    }
+
+    private WatchHub hub(WatchSettings settings) {
+        return new WatchHub(source(), ResponseHeader::ofRevision, settings, memory, Metrics.NONE, () -> {}, cause -> {
+            throw new AssertionError(cause);
+        });
+    }
+
+    /** Checks that all events arrive, and that all memory is released. */
+    private void finish(WatchHub hub) {
         drain(hub);
         for (Client client : clients) {
             for (WatchModel.WatcherState watcher : client.model.watchers.values()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rules of watches, as in etcd v3.7.1. */
 class WatchHubTest {
-    private static final WatchSettings SETTINGS = new WatchSettings(1 << 20, 400, 1000, 8192, 1 << 20, 1000);
+    private static final WatchSettings SETTINGS = new WatchSettings(1 << 20, 400, 1000, 16, 8192, 1 << 20, 1000);
 
     private final FakeHistory history = new FakeHistory();
     private final List<String> calls = new ArrayList<>();
@@ -390,8 +390,51 @@ class WatchHubTest {
     }
 
     @Test
+    void joinsRevisionsOnceConsumerIsBehind() {
+        WatchHub joining = hub(new WatchSettings(1 << 20, 1 << 20, 4, 2, 50, 5_000, 1000));
+        HubStream slow = joining.open(() -> {});
+        slow.create(watch("a"));
+        slow.poll();
+        for (int i = 0; i < 7; i++) {
+            joining.onCommitted(List.of(history.put("a", "1")));
+        }
+        slow.requestProgress();
+        joining.onCommitted(List.of(history.put("a", "1"), history.put("a", "1")));
+        List<String> responses = new ArrayList<>();
+        for (WatchResponse response = slow.poll(); response != null; response = slow.poll()) {
+            responses.add(response.header().revision() + " " + events(response));
+        }
+        assertThat(responses)
+                .containsExactly(
+                        "2 [PUT a@2]",
+                        "6 [PUT a@3, PUT a@4, PUT a@5, PUT a@6]",
+                        "8 [PUT a@7, PUT a@8]",
+                        "8 []",
+                        "10 [PUT a@9, PUT a@10]");
+    }
+
+    @Test
+    void joinedResponsesStaySmallAndKeepTheirAnnouncedSize() {
+        WatchHub joining = hub(new WatchSettings(1 << 20, 1 << 20, 1000, 1, 50, 5_000, 1000));
+        HubStream slow = joining.open(() -> {});
+        slow.create(watch("a"));
+        slow.poll();
+        String value = "v".repeat(10_000);
+        joining.onCommitted(List.of(history.put("a", value)));
+        assertThat(slow.nextBytes()).isBetween(10_000L, 11_000L);
+        for (int i = 0; i < 7; i++) {
+            joining.onCommitted(List.of(history.put("a", value)));
+        }
+        List<Integer> sizes = new ArrayList<>();
+        for (WatchResponse response = slow.poll(); response != null; response = slow.poll()) {
+            sizes.add(response.events().size());
+        }
+        assertThat(sizes).containsExactly(1, 3, 3, 1);
+    }
+
+    @Test
     void slowConsumerUsesBoundedMemoryAndLosesNoEvents() {
-        WatchHub small = hub(new WatchSettings(10_000, 1 << 20, 1000, 50, 5_000, 1000));
+        WatchHub small = hub(new WatchSettings(10_000, 1 << 20, 1000, 16, 50, 5_000, 1000));
         HubStream slow = small.open(() -> {});
         slow.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.EMPTY)));
         String value = "v".repeat(1000);
@@ -416,7 +459,7 @@ class WatchHubTest {
 
     @Test
     void cancelsSlowWatcherWhoseEventsAreCompacted() {
-        WatchHub small = hub(new WatchSettings(100, 1 << 20, 1000, 50, 5_000, 1000));
+        WatchHub small = hub(new WatchSettings(100, 1 << 20, 1000, 16, 50, 5_000, 1000));
         HubStream slow = small.open(() -> {});
         slow.create(watch("a"));
         for (int i = 0; i < 10; i++) {

@@ -38,7 +38,7 @@ class WatchHubThreadsTest {
         WatchHub hub = new WatchHub(
                 history,
                 ResponseHeader::ofRevision,
-                new WatchSettings(4000, 1 << 20, 50, 100, 4000, 1000),
+                new WatchSettings(4000, 1 << 20, 50, 2, 100, 4000, 1000),
                 new MemoryBudget(1L << 30),
                 Metrics.NONE,
                 () -> {},

@@ -54,6 +54,9 @@ final class WatchModel {
         boolean inFragment;
         int fragmentEvents;
 
+        /** Revision in the header of its last response with events or progress. */
+        long headerRevision;
+
         WatcherState(WatchCreateRequest request, long next) {
             this.request = request;
             this.next = next;
@@ -92,6 +95,7 @@ final class WatchModel {
             for (WatcherState watcher : watchers.values()) {
                 if (!watcher.ended) {
                     assertThat(expected(watcher, response.header().revision())).isEmpty();
+                    takeHeader(response, watcher);
                 }
             }
         } else {
@@ -175,6 +179,7 @@ final class WatchModel {
 
     private void takeEvents(WatchResponse response, WatcherState watcher) {
         long revision = response.header().revision();
+        takeHeader(response, watcher);
         if (response.events().isEmpty()) {
             assertThat(watcher.request.progressNotify()).isTrue();
             assertThat(revision).isGreaterThanOrEqualTo(watcher.request.startRevision());
@@ -208,6 +213,12 @@ final class WatchModel {
                     .isGreaterThan(last);
         }
         watcher.next = last + 1;
+    }
+
+    /** Checks that headers never go back. A client resumes after the revision of a progress notification. */
+    private void takeHeader(WatchResponse response, WatcherState watcher) {
+        assertThat(response.header().revision()).isBetween(watcher.headerRevision, history.revision());
+        watcher.headerRevision = response.header().revision();
     }
 
     private void check(Event event, Change change, boolean prevKv) {
