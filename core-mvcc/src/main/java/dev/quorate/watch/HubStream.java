@@ -115,6 +115,11 @@ public final class HubStream implements WatchStream {
     }
 
     @Override
+    public long pauseNanos(long nowNanos) {
+        return queue.pauseNanos(nowNanos);
+    }
+
+    @Override
     public void close() {
         operations.close(this);
     }

@@ -42,6 +42,7 @@ final class ResponseQueue {
     private final long joinedBytesMax;
     private final QueueRoom room;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final Pace pace = new Pace();
     private long bytes;
     private boolean closed;
 
@@ -225,6 +226,11 @@ final class ResponseQueue {
         room.take(taken);
     }
 
+    /** Returns how long the consumer should wait, so that more batches join the pending responses. */
+    synchronized long pauseNanos(long nowNanos) {
+        return pace.pauseNanos(nowNanos, entries.size(), resumeBytes >= 0 || bytes > settings.queueBytesMax() / 2);
+    }
+
     /** Returns the size of the first response, which no longer grows; 0 if there is none. */
     synchronized long nextBytes() {
         Entry first = entries.peek();
@@ -248,6 +254,7 @@ final class ResponseQueue {
     private WatchResponse removeFirst() {
         Entry entry = entries.remove();
         WatchResponse response = entry.seal();
+        pace.taken(entry.parts.size() > 1);
         long released = RESPONSE_BYTES + (long) JOIN_BYTES * Math.max(0, entry.parts.size() - 1);
         bytes -= released;
         for (Part part : entry.parts) {

@@ -77,6 +77,18 @@ public interface WatchStream extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * Returns how long a transport should wait before it polls, so that a stream that stays behind sends fewer and
+     * larger responses. The transport asks before each poll, and again after the pause; no callback follows.
+     *
+     * @param nowNanos the time of a monotonic clock
+     * @return the pause; 0 for none
+     */
+    @API(status = API.Status.INTERNAL)
+    default long pauseNanos(long nowNanos) {
+        return 0;
+    }
+
     /** Cancels all watchers and discards pending responses. */
     @Override
     void close();

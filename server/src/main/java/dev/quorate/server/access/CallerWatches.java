@@ -86,6 +86,11 @@ public record CallerWatches(WatchHub hub, Access access, FaultHandler faults) im
         }
 
         @Override
+        public long pauseNanos(long nowNanos) {
+            return stream.pauseNanos(nowNanos);
+        }
+
+        @Override
         public void close() {
             stream.close();
         }

@@ -57,6 +57,13 @@ final class StreamOutput {
         outbox.add(bytes);
     }
 
+    /** Runs a step of the call on the event loop after a delay. */
+    void schedule(Runnable step, long delayNanos) {
+        stream.channel()
+                .eventLoop()
+                .schedule(() -> ReplyQueue.ofThisLoop().offer(call, step), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
     /** Called when gRPC reports that the call is ready. */
     void onReady() {
         if (call.isReady()) {

@@ -52,8 +52,9 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final WatchStream stream;
-    private boolean ended; // confined, as the field below, to the event loop
+    private boolean ended; // confined, as the fields below, to the event loop
     private boolean requestWhenReady;
+    private boolean resumeScheduled;
 
     private WatchCall(ServerCall<Bytes, Bytes> call, Method method, Watches watches) {
         this.call = call;
@@ -82,9 +83,13 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
 
     /** Sends responses while there is room. A client that does not read them cannot queue further requests. */
     private void drain() {
-        long startNanos = 0; // read when there is a response
+        long startNanos = metrics.now();
         boolean flowing = false;
         while (!ended) {
+            if (pauses(startNanos)) {
+                flowing |= output.hasRoom(); // requests are read during a pause
+                break;
+            }
             long bytes = stream.nextBytes();
             if (bytes > 0 ? !output.tryAdd(bytes) : !output.hasRoom()) {
                 break;
@@ -94,7 +99,6 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
             if (response == null) {
                 break;
             }
-            startNanos = startNanos == 0 ? metrics.now() : startNanos;
             int sizeMax = WatchMessages.sizeMax(response);
             if (bytes == 0) {
                 output.add(sizeMax);
@@ -108,6 +112,24 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
             requestWhenReady = false;
             call.request(1);
         }
+    }
+
+    /** Returns whether the stream pauses, and schedules its continuation. */
+    private boolean pauses(long nowNanos) {
+        long pauseNanos = stream.pauseNanos(nowNanos);
+        if (pauseNanos == 0) {
+            return false;
+        }
+        if (!resumeScheduled) {
+            resumeScheduled = true;
+            output.schedule(this::resume, pauseNanos);
+        }
+        return true;
+    }
+
+    private void resume() {
+        resumeScheduled = false;
+        drain();
     }
 
     @Override
