@@ -163,17 +163,19 @@ class Benchmark:
                         self.add(row, server, figures | {"start": start, "memory": memory(server, "VmRSS")})
 
     def warm(self, workloads: dict[str, str], members: int) -> None:
-        """Measures rows on the same servers. Each row begins with a run that does not count."""
+        """Measures rows on the same servers. Each row begins with runs that do not count."""
         with self.servers(members) as sides:
             for server in sides:
                 with self.turn(server):
                     server.preload()
             for row, name in workloads.items():
-                for run in range(self.options.pairs + 1):
+                # The JVM compiles during the first 300,000 requests of a kind.
+                unmeasured = 3 if name.endswith("1000") else 1
+                for run in range(1 - unmeasured, self.options.pairs + 1):
                     for server in sides[:: -1 if run % 2 else 1]:
-                        with self.turn(server, row if run else None):
+                        with self.turn(server, row if run > 0 else None):
                             figures = self.workload(server, name)
-                        if run:
+                        if run > 0:
                             self.add(row, server, figures)
 
     def large(self, rows: list[str]) -> None:
@@ -192,6 +194,8 @@ class Benchmark:
                         with self.turn(server):
                             self.load(server, "overwrite")
                     with self.turn(server, row):
+                        if row == "expiry":
+                            pair.pause(2)  # a leader that was suspended extends all leases, even new ones
                         figures = self.load(server, row)
                         if row == "scattered":
                             figures["cpu"] *= 1e6 / figures.pop("keys")  # ms per 1,000 keys
