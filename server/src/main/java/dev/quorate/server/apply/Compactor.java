@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Removes the rows of compacted revisions from storage. Each step finds some rows on the maintenance pool, without a
+ * Removes the rows of compacted revisions from storage. Each step finds some rows on a pool of its own, without a
  * lock, and deletes them between two batches of entries. So writes are delayed only briefly. A storage failure stops
  * the member.
  *
@@ -122,7 +122,7 @@ public final class Compactor {
                 after(0, this::step);
             });
         } catch (RejectedExecutionException e) {
-            after(RETRY_NANOS, () -> submit(scan));
+            // The member has stopped: the pool never has more than this task.
         }
     }
 

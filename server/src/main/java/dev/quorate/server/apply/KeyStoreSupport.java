@@ -53,7 +53,7 @@ public record KeyStoreSupport(
                 new Compactor(
                         store.writer(),
                         environment.timer(),
-                        environment.pools().maintenance(),
+                        environment.pools().compaction(),
                         settings.config().service().compaction(),
                         settings.config()
                                 .maintenance()

@@ -10,8 +10,8 @@ import org.apiguardian.api.API;
  *
  * @param shortReads runs short reads that had to wait for a read index, except those of event loops
  * @param longReads runs large ranges and transactions, and signs tokens
- * @param maintenance runs tasks that read or write the whole store: hashes, compactions, defragmentation, snapshots and
- *     flushes
+ * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
+ * @param compaction runs the scans of a compaction, which are many and short, one at a time
  */
 @API(status = API.Status.INTERNAL)
-public record Pools(Executor shortReads, Executor longReads, Executor maintenance) {}
+public record Pools(Executor shortReads, Executor longReads, Executor maintenance, Executor compaction) {}

@@ -31,6 +31,7 @@ public final class Threads implements AutoCloseable {
     private final ThreadPoolExecutor shortReads;
     private final ThreadPoolExecutor longReads;
     private final ThreadPoolExecutor maintenance;
+    private final ThreadPoolExecutor compaction;
     private final ThreadPoolExecutor passwords;
 
     /**
@@ -45,6 +46,7 @@ public final class Threads implements AutoCloseable {
         longReads = pool("quorate-long-read", Math.max(2, cores), POOL_QUEUE_MAX);
         // At least two threads, so that a hash or a snapshot can run during a defragmentation.
         maintenance = pool("quorate-maintenance", Math.max(2, cores / 2), POOL_QUEUE_MAX);
+        compaction = pool("quorate-compaction", 1, POOL_QUEUE_MAX);
         passwords = pool("quorate-password", Math.max(1, cores / 2), PASSWORD_QUEUE_MAX);
     }
 
@@ -113,7 +115,7 @@ public final class Threads implements AutoCloseable {
      * @return pools that share no thread
      */
     public Pools pools() {
-        return new Pools(shortReads, longReads, maintenance);
+        return new Pools(shortReads, longReads, maintenance, compaction);
     }
 
     /**
@@ -149,9 +151,10 @@ public final class Threads implements AutoCloseable {
         shortReads.shutdown();
         longReads.shutdown();
         maintenance.shutdown();
+        compaction.shutdown();
         passwords.shutdown();
         try {
-            for (ThreadPoolExecutor executor : List.of(timer, shortReads, longReads, maintenance)) {
+            for (ThreadPoolExecutor executor : List.of(timer, shortReads, longReads, maintenance, compaction)) {
                 executor.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {

@@ -149,7 +149,8 @@ public final class TestMember implements AutoCloseable {
         return new Pools(
                 task -> runPooled("short reads", task),
                 task -> runPooled("long reads", task),
-                task -> runPooled("maintenance", task));
+                task -> runPooled("maintenance", task),
+                task -> runPooled("compaction", task));
     }
 
     private void runPooled(String pool, Runnable task) {

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -62,19 +61,11 @@ class CompactorTest {
     private final Compactor compactor = new Compactor(
             writer,
             timer,
-            this::onPool,
+            Runnable::run,
             CompactionConfig.DEFAULTS.withBatchLimit(ROWS_PER_STEP).withBatchPause(Duration.ofNanos(PAUSE_NANOS)),
             true,
             new CompactionTimes(CLOCK, metrics));
     private boolean installing;
-    private boolean poolFull;
-
-    private void onPool(Runnable task) {
-        if (poolFull) {
-            throw new RejectedExecutionException();
-        }
-        task.run();
-    }
 
     private boolean write(Consumer<WriteBatch> change) {
         if (installing) {
@@ -147,19 +138,6 @@ class CompactorTest {
         assertThat(compactor.whenDone()).isNotDone();
         assertThat(rows()).isEqualTo(REVISIONS);
         installing = false;
-        runAll();
-        assertThat(rows()).isOne();
-    }
-
-    @Test
-    void retriesWhileThePoolIsFull() {
-        applyCompaction();
-        poolFull = true;
-        compactor.start(this::write);
-        for (int i = 0; i < 5; i++) {
-            tasks.remove().run();
-        }
-        poolFull = false;
         runAll();
         assertThat(rows()).isOne();
     }

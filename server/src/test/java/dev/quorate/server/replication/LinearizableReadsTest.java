@@ -73,7 +73,7 @@ class LinearizableReadsTest {
                     },
                     Metrics.NONE,
                     new ScheduledThreadPoolExecutor(0),
-                    new Pools(shortReads::add, longReads::add, maintenance::add),
+                    new Pools(shortReads::add, longReads::add, maintenance::add, Runnable::run),
                     null,
                     null,
                     null,

@@ -25,7 +25,7 @@ class ThreadsTest {
     }
 
     private static List<Executor> slowestFirst(Pools pools) {
-        return List.of(pools.maintenance(), pools.longReads(), pools.shortReads());
+        return List.of(pools.maintenance(), pools.compaction(), pools.longReads(), pools.shortReads());
     }
 
     @Test

@@ -92,6 +92,15 @@ class KvServiceTest {
         assertThat(test.pooled).endsWith("maintenance");
     }
 
+    /** Each of the many scans would otherwise wait for the hashes and defragmentations that were requested before it. */
+    @Test
+    void keepsTheScansOfACompactionOffThePoolForMaintenance() {
+        Kv kv = test.services().kv();
+        get(kv.put(PutRequest.of(KEY, KEY)));
+        get(kv.compact(new CompactionRequest(2, true)));
+        assertThat(test.pooled).contains("compaction").containsOnlyOnce("maintenance"); // the flush
+    }
+
     @Test
     void keepsMaintenanceOffThePoolsOfReads() {
         Maintenance maintenance = test.services().maintenance();

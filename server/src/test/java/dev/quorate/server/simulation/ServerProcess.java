@@ -87,7 +87,7 @@ final class ServerProcess extends SimulatedProcess {
                                 host.clock(),
                                 Metrics.NONE,
                                 timer,
-                                new Pools(pool::add, pool::add, pool::add),
+                                new Pools(pool::add, pool::add, pool::add, pool::add),
                                 FORMAT,
                                 null,
                                 null,
