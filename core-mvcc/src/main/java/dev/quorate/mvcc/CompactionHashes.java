@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class CompactionHashes {
     private static final int SIZE_MAX = 10;
 
+    /** Memory of a {@link Removed} with its digest, and of the references to it while the hashes are completed. */
+    private static final long REMOVED_BYTES = 80;
+
     private final StorageReader storage;
     private final Object reading = new Object(); // held while storage is read; acquired before this object
 
@@ -109,8 +112,9 @@ final class CompactionHashes {
         removed.add(new Removed(RevisionKeys.main(key), RevisionKeys.sub(key), Digest.ofRow(key, value), compaction));
     }
 
-    synchronized int removedCount() {
-        return removed.size();
+    /** Returns the memory that deferred hashes take for removed records. */
+    synchronized long deferredBytes() {
+        return REMOVED_BYTES * removed.size();
     }
 
     /** Completes all deferred hashes in one pass over the store. Does not read storage if there are none. */

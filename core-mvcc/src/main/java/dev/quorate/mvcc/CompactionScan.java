@@ -25,11 +25,6 @@ final class CompactionScan {
     /** Bytes that one step reads at most, so that it keeps its cursor and its thread only briefly. */
     private static final int STEP_BYTES_MAX = 8 << 20;
 
-    /**
-     * Deferred hashes are completed if they keep the digests of more records than this and than a quarter of the keys.
-     */
-    private static final int DIGESTS_MIN = 20_000;
-
     private final StorageReader storage;
     private final CompactionHashes hashes;
     private final long previous;
@@ -58,8 +53,12 @@ final class CompactionScan {
         hasher = new KvHasher(previous);
     }
 
-    /** Reads until it has found {@code limit} dead records, or one more with a tombstone, or has read enough bytes. */
-    void step(VersionIndex.View index, int limit) {
+    /**
+     * Reads until it has found {@code limit} dead records, or one more with a tombstone, or has read enough bytes.
+     *
+     * @param deferredBytesMax deferred hashes are completed first if they take more memory
+     */
+    void step(VersionIndex.View index, int limit, long deferredBytesMax) {
         if (ended) {
             return;
         }
@@ -68,7 +67,7 @@ final class CompactionScan {
             partial &= skipsUnneeded; // otherwise the hash includes dead records, and all records are dead
             from = RevisionKeys.of(partial ? previous : 0, 0);
         }
-        if (hashes.removedCount() > Math.max(DIGESTS_MIN, index.count(KvHasher.ALL_KEYS, Long.MAX_VALUE) / 4)) {
+        if (hashes.deferredBytes() > deferredBytesMax) {
             hashes.complete();
         }
         deferredBelow = hashes.deferredBelow();

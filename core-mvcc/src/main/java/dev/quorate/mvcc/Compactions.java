@@ -81,13 +81,14 @@ final class Compactions {
         return scan != null && scan.isDone();
     }
 
-    Runnable scan(int limit, boolean defersHash) {
+    Runnable scan(int limit, long deferredBytesMax) {
         if (!pending()) {
             return () -> {};
         }
         if (scan == null) {
             Task task = tasks.element();
-            scan = new CompactionScan(engine, hashes, task.previousRevision(), task.revision(), swept && defersHash);
+            boolean partial = swept && deferredBytesMax > 0;
+            scan = new CompactionScan(engine, hashes, task.previousRevision(), task.revision(), partial);
         }
         CompactionScan current = scan;
         Supplier<PublishedView> views = published; // the task must not keep an index that a snapshot replaces
@@ -95,7 +96,7 @@ final class Compactions {
         return () -> {
             PublishedView view = views.get();
             if (view.readable() && view.generation() == generation) {
-                current.step(view.index(), limit);
+                current.step(view.index(), limit, deferredBytesMax);
             }
         };
     }

@@ -364,11 +364,11 @@ public final class MvccWriter {
      * writer, after the previous step is written and before the next one. It can take long.
      *
      * @param limit number of records to find
-     * @param defersHash whether the hash of the compaction may be completed when it is requested. The compaction then
-     *     reads only the records since the previous one.
+     * @param deferredBytesMax memory for hashes of compactions that are completed when they are requested. With 0, the
+     *     compaction reads all records; otherwise only those since the previous one.
      */
-    public Runnable compactionScan(int limit, boolean defersHash) {
-        return compactions.scan(limit, defersHash);
+    public Runnable compactionScan(int limit, long deferredBytesMax) {
+        return compactions.scan(limit, deferredBytesMax);
     }
 
     /**

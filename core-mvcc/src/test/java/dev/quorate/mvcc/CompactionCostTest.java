@@ -34,7 +34,7 @@ class CompactionCostTest {
     }
 
     /** Puts the first keys, compacts, and returns the number of rows that the compaction has read. */
-    private long putAndCompact(int keys, boolean defersHash) {
+    private long putAndCompact(int keys, long deferredBytesMax) {
         WriteBatch batch = new WriteBatch();
         writer.begin(batch);
         for (int i = 0; i < keys; i++) {
@@ -45,7 +45,7 @@ class CompactionCostTest {
         writer.publish();
         reads = 0;
         while (writer.compactionPending()) {
-            writer.compactionScan(1000, defersHash).run();
+            writer.compactionScan(1000, deferredBytesMax).run();
             batch.clear();
             writer.compactionStep(batch, 1000);
             engine.write(batch, 0);
@@ -55,26 +55,26 @@ class CompactionCostTest {
 
     @Test
     void readsOnlyTheRowsSinceThePreviousCompaction() {
-        assertThat(putAndCompact(2000, true)).isGreaterThanOrEqualTo(2000);
+        assertThat(putAndCompact(2000, Long.MAX_VALUE)).isGreaterThanOrEqualTo(2000);
         for (int round = 1; round <= 15; round++) {
-            assertThat(putAndCompact(round, true)).isLessThanOrEqualTo(2L * round + 2);
+            assertThat(putAndCompact(round, Long.MAX_VALUE)).isLessThanOrEqualTo(2L * round + 2);
         }
     }
 
     @Test
     void hashesAtOnceIfTheHashIsNotDeferred() {
-        putAndCompact(100, false);
-        putAndCompact(1, false);
+        putAndCompact(100, 0);
+        putAndCompact(1, 0);
         assertThat(store.compactionHashes()).hasSize(2);
     }
 
     @Test
-    void completesDeferredHashesBeforeTheyKeepTooManyDigests() {
-        putAndCompact(23_000, true);
-        putAndCompact(1, true);
+    void completesDeferredHashesBeforeTheyTakeTooMuchMemory() {
+        putAndCompact(3000, 100_000);
+        putAndCompact(1, 100_000);
         long deferred = store.revision();
         assertThat(store.compactionHashes()).hasSize(1);
-        putAndCompact(23_000, true);
+        putAndCompact(3000, 100_000);
         assertThat(store.compactionHashes())
                 .extracting(HashKvResponse::hashRevision)
                 .contains(deferred);

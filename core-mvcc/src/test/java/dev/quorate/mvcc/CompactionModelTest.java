@@ -152,7 +152,7 @@ class CompactionModelTest {
                     .isEqualTo(RevisionKeys.of(finished, 0));
         }
         assertThat(store.writer().compactionPending()).isEqualTo(!scheduled.isEmpty());
-        scan = store.writer().compactionScan(1 + random.nextInt(8), random.nextInt(10) > 0);
+        scan = store.writer().compactionScan(1 + random.nextInt(8), 200L * random.nextInt(10) * random.nextInt(1, 10));
     }
 
     private void finish(Scheduled compaction) {

@@ -153,7 +153,7 @@ class SavedIndexModelTest {
         int kind = random.nextInt(40);
         if (kind < 10 && writer.compactionPending()) {
             int limit = 1 + random.nextInt(200);
-            writer.compactionScan(limit, true).run();
+            writer.compactionScan(limit, Long.MAX_VALUE).run();
             writer.compactionStep(batch, limit);
             target.write(batch, 0);
             return;

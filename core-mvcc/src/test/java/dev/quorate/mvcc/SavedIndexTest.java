@@ -152,7 +152,7 @@ class SavedIndexTest {
         apply(writer -> writer.compact(new CompactionRequest(4, false)));
         while (index.store().writer().compactionPending()) {
             WriteBatch batch = new WriteBatch();
-            index.store().writer().compactionScan(100, true).run();
+            index.store().writer().compactionScan(100, Long.MAX_VALUE).run();
             index.store().writer().compactionStep(batch, 100);
             engine.write(batch, 0);
         }

@@ -62,7 +62,7 @@ public final class StoreFixture {
     /** Processes some records of a compaction; returns whether there is more to do. */
     public boolean compactStep(int limit) {
         WriteBatch batch = new WriteBatch();
-        store.writer().compactionScan(limit, true).run();
+        store.writer().compactionScan(limit, Long.MAX_VALUE).run();
         boolean more = store.writer().compactionStep(batch, limit);
         write(batch);
         return more;

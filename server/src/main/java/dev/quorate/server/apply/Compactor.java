@@ -32,7 +32,7 @@ public final class Compactor {
     private final MvccWriter writer;
     private final ScheduledExecutorService timer;
     private final Executor pool;
-    private final boolean defersHashes;
+    private final long deferredBytesMax;
     private final int stepRows;
     private final long pauseNanos;
     private final CompactionTimes times;
@@ -46,20 +46,20 @@ public final class Compactor {
         boolean run(Consumer<WriteBatch> change);
     }
 
-    /** @param defersHashes false if the hash of each compaction will be requested */
+    /** @param deferredBytesMax memory for deferred hashes; 0 if the hash of each compaction will be requested */
     Compactor(
             MvccWriter writer,
             ScheduledExecutorService timer,
             Executor pool,
             CompactionConfig config,
-            boolean defersHashes,
+            long deferredBytesMax,
             CompactionTimes times) {
         this.writer = writer;
         this.timer = timer;
         this.pool = pool;
         this.stepRows = config.batchLimit();
         this.pauseNanos = config.batchPause().toNanos();
-        this.defersHashes = defersHashes;
+        this.deferredBytesMax = deferredBytesMax;
         this.times = times;
     }
 
@@ -107,7 +107,7 @@ public final class Compactor {
             compact(batch);
         }
         if (writer.compactionPending()) {
-            Runnable scan = writer.compactionScan(stepRows, defersHashes);
+            Runnable scan = writer.compactionScan(stepRows, deferredBytesMax);
             after(batch.size() == 0 ? 0 : pauseNanos, () -> submit(scan));
         } else {
             finish();

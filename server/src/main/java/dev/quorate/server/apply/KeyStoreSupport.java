@@ -55,11 +55,7 @@ public record KeyStoreSupport(
                         environment.timer(),
                         environment.pools().compaction(),
                         settings.config().service().compaction(),
-                        settings.config()
-                                .maintenance()
-                                .corruption()
-                                .compactionInterval()
-                                .isZero(),
+                        deferredHashBytesMax(settings, budget),
                         new CompactionTimes(environment.clock(), environment.metrics())),
                 new OperationCounts(environment.metrics()),
                 new RequestTimes(
@@ -69,5 +65,12 @@ public record KeyStoreSupport(
                                 settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
                 new AtomicInteger(),
                 saved);
+    }
+
+    /** No hash is deferred if the check of compactions will request each. */
+    private static long deferredHashBytesMax(MemberSettings settings, MemoryBudget budget) {
+        return settings.config().maintenance().corruption().compactionInterval().isZero()
+                ? budget.share(MemoryBudget.Use.KEYS).limitBytes() / 10
+                : 0;
     }
 }

@@ -63,7 +63,7 @@ class CompactorTest {
             timer,
             Runnable::run,
             CompactionConfig.DEFAULTS.withBatchLimit(ROWS_PER_STEP).withBatchPause(Duration.ofNanos(PAUSE_NANOS)),
-            true,
+            Long.MAX_VALUE,
             new CompactionTimes(CLOCK, metrics));
     private boolean installing;
 
