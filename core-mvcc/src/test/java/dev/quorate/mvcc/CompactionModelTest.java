@@ -214,6 +214,9 @@ class CompactionModelTest {
                 .as("compaction of %d", revision)
                 .isEqualTo(hash));
         assertThat(store.compactionHashes()).hasSameSizeAs(hashes.keySet());
+        if (hashes.containsKey(0L)) {
+            return; // a request for revision 0 gets the hash of that compaction, compared above
+        }
         Set<Bytes> live = new HashSet<>(live(recordedRevision).values());
         if (!live.isEmpty() || scheduled.isEmpty()) { // otherwise it depends on the progress, as in etcd
             assertThat(hashOf(store.hashKv(0)))

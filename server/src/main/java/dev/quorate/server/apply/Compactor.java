@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Removes the rows of compacted revisions from storage. Each step finds some rows on a pool of its own, without a
- * lock, and deletes them between two batches of entries. So writes are delayed only briefly. A storage failure stops
- * the member.
+ * Removes the rows of compacted revisions from storage. Each step finds some rows on a pool of its own, without a lock,
+ * and deletes them between two batches of entries. So writes are delayed only briefly. A storage failure stops the
+ * member.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/storage/mvcc/kvstore_compaction.go}.
  */

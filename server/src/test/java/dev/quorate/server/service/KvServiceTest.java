@@ -92,7 +92,9 @@ class KvServiceTest {
         assertThat(test.pooled).endsWith("maintenance");
     }
 
-    /** Each of the many scans would otherwise wait for the hashes and defragmentations that were requested before it. */
+    /**
+     * Each of the many scans would otherwise wait for the hashes and defragmentations that were requested before it.
+     */
     @Test
     void keepsTheScansOfACompactionOffThePoolForMaintenance() {
         Kv kv = test.services().kv();
