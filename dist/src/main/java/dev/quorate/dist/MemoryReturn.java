@@ -24,6 +24,17 @@ final class MemoryReturn {
 
     private static final long GROWTH_BYTES_MIN = 64 << 20;
 
+    /** A smaller heap would gain less than its young generation takes for {@link #evacuate}. */
+    private static final long SMALL_HEAP_BYTES = 192 << 20;
+
+    /** Fills the launcher's young generation ten times. G1 prepares in one pause, and evacuates in up to eight. */
+    private static final int GARBAGE_BYTES = 960 << 20;
+
+    private static final int PIECE_BYTES = 64 << 10;
+
+    @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocations
+    private static volatile byte[] garbage = {};
+
     private Duration lastCpu = Duration.ZERO;
     private long smallestHeapBytes;
     private boolean loaded;
@@ -69,10 +80,24 @@ final class MemoryReturn {
     }
 
     /** Shrinks the heap and frees unreachable direct buffers, unless that would stop all threads. */
-    private static void collect() {
+    static void collect() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         if (isSet(jvm, "UseG1GC") && isSet(jvm, "ExplicitGCInvokesConcurrent")) {
             System.gc();
+            if (Runtime.getRuntime().totalMemory() > SMALL_HEAP_BYTES) {
+                evacuate();
+                System.gc();
+            }
+        }
+    }
+
+    /**
+     * Causes the short pauses in which G1 empties the old regions that its marking has found sparse. They come only
+     * with allocations, and the JVM has no other way to request them.
+     */
+    private static void evacuate() {
+        for (int bytes = 0; bytes < GARBAGE_BYTES; bytes += PIECE_BYTES) {
+            garbage = new byte[PIECE_BYTES];
         }
     }
 

@@ -3,9 +3,14 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class MemoryReturnTest {
     private static final int CALM = 20;
@@ -51,5 +56,45 @@ class MemoryReturnTest {
             count += returns(1, BUSY, 500) + returns(1, CALM, 500);
         }
         assertThat(count).isEqualTo(10);
+    }
+
+    @Test
+    @Timeout(120)
+    void shrinksAHeapWhoseOldRegionsAreMostlyGarbage() throws Exception {
+        Process jvm = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseG1GC",
+                        "-XX:+ExplicitGCInvokesConcurrent",
+                        "-Xms24m",
+                        "-Xmx1g",
+                        "-XX:MaxNewSize=32m",
+                        "-XX:MaxTenuringThreshold=0",
+                        "-XX:MaxHeapFreeRatio=50",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SparseHeap.class.getName())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            assertThat(jvm.waitFor(100, TimeUnit.SECONDS)).isTrue();
+            String printed = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(Integer.parseInt(printed.strip())).as("MiB of the heap").isLessThan(300);
+        } finally {
+            jvm.destroyForcibly();
+        }
+    }
+
+    /** Keeps a twentieth of 320 MiB, spread over all regions, and prints the size of the heap after a return. */
+    static final class SparseHeap {
+        private static final byte[][] PAGES = new byte[80 << 10][];
+
+        private SparseHeap() {}
+
+        public static void main(String[] arguments) {
+            Arrays.setAll(PAGES, page -> new byte[4 << 10]);
+            Arrays.setAll(PAGES, page -> page % 20 == 0 ? PAGES[page] : null);
+            MemoryReturn.collect();
+            System.out.println(Runtime.getRuntime().totalMemory() >> 20);
+        }
     }
 }
