@@ -155,6 +155,8 @@ class LauncherTest {
         "export JAVA_TOOL_OPTIONS='-XX:+UseParallelGC -Xmx512m', +UseG1GC, InitialHeapSize=25165824",
         "export QUORATE_JAVA_OPTS='-Xmx1g -XX:+UseParallelGC -Xmn200m', +UseParallelGC, MaxNewSize=209715200",
         "export QUORATE_JAVA_OPTS='-Xmx1g -Xmn200m -XX:MinHeapFreeRatio=60', +UseG1GC, MinHeapFreeRatio=60",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:MinHeapSize=128m', +UseG1GC, MinHeapSize=134217728",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:-UseG1GC', +UseParallelGC, MaxHeapSize=",
         "ulimit -v 2000000, +UseParallelGC, MaxRAM=",
         "ulimit -v 2500000; export QUORATE_JAVA_OPTS=-Xmx512m, +UseG1GC, MaxHeapSize="
     })
@@ -193,6 +195,7 @@ class LauncherTest {
         "17.0.9, '', -XX:SharedArchiveFile=quorated.jsa",
         "25, '', -XX:AOTCache=quorated.aot",
         "25, -Xshare:off, -XX:SharedArchiveFile=quorated.jsa",
+        "25, -XX:+AutoCreateSharedArchive, -XX:SharedArchiveFile=quorated.jsa",
         "25, -XX:AOTCacheOutput=own, ''"
     })
     void usesTheAotCacheUnlessTheJvmWouldRefuseIt(String version, String options, String archive)
