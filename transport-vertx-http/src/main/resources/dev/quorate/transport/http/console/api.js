@@ -1,0 +1,104 @@
+// The JSON gateway of the member that served the page, with the token of this tab.
+
+const TIMEOUT_MILLIS = 20_000;
+const NEEDS_LOGIN = /user name is empty|invalid auth token|revision of auth store is old/;
+
+/** What the frame does for a request. */
+export const hooks = {
+  /** @type {() => Promise<void>} Resolves when the user has logged in. */
+  login: () => Promise.resolve(),
+  /** @type {(reachable: boolean) => void} */
+  reached: () => undefined,
+};
+
+/** Returns the name of the user who is logged in, or null. */
+export const user = () => sessionStorage.getItem("user");
+
+/**
+ * @param {string} name
+ * @param {string} password
+ */
+export async function logIn(name, password) {
+  sessionStorage.removeItem("token");
+  const { token } = await call("/v3/auth/authenticate", { name, password });
+  sessionStorage.setItem("token", token);
+  sessionStorage.setItem("user", name);
+}
+
+export function logOut() {
+  sessionStorage.clear();
+}
+
+/**
+ * Sends a request. One that is refused for its token had no effect, so it is sent again after a login.
+ * @param {string} path
+ * @param {object} request
+ * @param {AbortSignal | undefined} signal
+ * @returns {Promise<Response>}
+ */
+async function post(path, request, signal) {
+  for (;;) {
+    const token = sessionStorage.getItem("token");
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), TIMEOUT_MILLIS);
+    let response;
+    try {
+      response = await fetch(path, {
+        method: "POST",
+        headers: { "Content-Type": "application/json", ...(token ? { Authorization: token } : {}) },
+        body: JSON.stringify(request),
+        signal: signal ? AbortSignal.any([signal, late.signal]) : late.signal,
+      });
+    } catch (cause) {
+      signal?.throwIfAborted();
+      hooks.reached(false);
+      throw new Error(`The member at ${location.host} does not answer.`, { cause });
+    } finally {
+      clearTimeout(timer);
+    }
+    hooks.reached(true);
+    if (response.ok) return response;
+    const body = await response.json().catch(() => ({}));
+    const text = body.message ?? body.error?.message ?? `${path} answered with status ${response.status}.`;
+    if (!NEEDS_LOGIN.test(text) || path === "/v3/auth/authenticate") throw new Error(text);
+    if (token === sessionStorage.getItem("token")) await hooks.login();
+  }
+}
+
+/**
+ * Returns the response to a request, or rejects with the text of the server.
+ * @param {string} path such as /v3/kv/range
+ * @param {object} request
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>}
+ */
+export async function call(path, request, signal) {
+  return (await post(path, request, signal)).json();
+}
+
+/**
+ * Passes on the `result` of each message until the stream ends. Rejects if it fails or is aborted.
+ * @param {string} path
+ * @param {object} request
+ * @param {(result: any) => void} onMessage
+ * @param {AbortSignal} signal
+ */
+export async function stream(path, request, onMessage, signal) {
+  const { body } = await post(path, request, signal);
+  if (!body) return;
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+  try {
+    let rest = "";
+    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+      const lines = piece.value.split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop() ?? "";
+      for (const message of lines.filter(Boolean).map((line) => JSON.parse(line))) {
+        if (message.error) throw new Error(message.error.message);
+        onMessage(message.result);
+      }
+    }
+  } finally {
+    reader.cancel().catch(() => undefined); // rejects if the stream has failed already
+  }
+}
