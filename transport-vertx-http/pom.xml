@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>quorate-transport-vertx-http</artifactId>
   <name>Quorate transport-vertx-http</name>
-  <description>HTTP on the client port, metrics, and the peer protocol of etcd.</description>
+  <description>HTTP on the client port, metrics, the console, and the peer protocol of etcd.</description>
 
   <properties>
     <module.name>dev.quorate.transport.http</module.name>
@@ -37,6 +37,8 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- Plots of the console. ConsoleRoutes and checks/console/package.json name the version too. -->
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

@@ -63,6 +63,7 @@
                   <include>io.perfmark:*</include>
                   <include>io.prometheus:*</include>
                   <include>io.vertx:*</include>
+                  <include>org.webjars.npm:uplot</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -85,6 +86,10 @@
                   <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
                   <includes><include>com/google/rpc/*</include></includes> <!-- the part that gRPC uses -->
                 </filter>
+                <filter>
+                  <artifact>org.webjars.npm:uplot</artifact>
+                  <includes><include>**/uPlot.esm.js</include><include>**/uPlot.min.css</include><include>**/LICENSE</include><include>**/pom.properties</include></includes>
+                </filter>
               </filters>
               <relocations>
                 <relocation><pattern>dev.quorate.transport.grpc</pattern><shadedPattern>dev.quorate.shaded.transport.grpc</shadedPattern></relocation>
@@ -98,6 +103,8 @@
                 <relocation><pattern>io.prometheus</pattern><shadedPattern>dev.quorate.shaded.io.prometheus</shadedPattern></relocation>
                 <relocation><pattern>io.vertx</pattern><shadedPattern>dev.quorate.shaded.io.vertx</shadedPattern></relocation>
                 <relocation><pattern>META-INF/vertx/</pattern><shadedPattern>META-INF/quorate-shaded/vertx/</shadedPattern></relocation>
+                <!-- The web server of an application would publish META-INF/resources. -->
+                <relocation><pattern>META-INF/resources/webjars/</pattern><shadedPattern>META-INF/quorate-shaded/webjars/</shadedPattern></relocation>
                 <!-- Netty derives the name of a native library from the prefix of its package. -->
                 <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libdev_quorate_shaded_netty</shadedPattern></relocation>
               </relocations>

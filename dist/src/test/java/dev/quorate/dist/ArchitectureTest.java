@@ -275,6 +275,7 @@ class ArchitectureTest {
                         List.of(
                                 API,
                                 SLF4J,
+                                "dev.quorate.transport.http.console",
                                 "dev.quorate.transport.http.gateway",
                                 "dev.quorate.transport.http.metrics",
                                 "dev.quorate.transport.http.route",
@@ -291,6 +292,10 @@ class ArchitectureTest {
                         8),
                 new Line(List.of("dev.quorate.transport.http.socket"), List.of("io.vertx..", "io.netty.."), 1),
                 new Line(List.of("dev.quorate.transport.http.route"), List.of(API), 10),
+                new Line(
+                        List.of("dev.quorate.transport.http.console"),
+                        List.of(API, "dev.quorate.transport.http.route"),
+                        1),
                 new Line(
                         List.of("dev.quorate.transport.http.gateway"),
                         List.of(

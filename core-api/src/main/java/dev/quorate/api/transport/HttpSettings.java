@@ -14,9 +14,11 @@ import org.apiguardian.api.API;
  *     Others are refused, which prevents DNS rebinding attacks
  * @param gateway whether to serve the v3 API as JSON
  * @param v2 whether to serve the v2 API and the discovery service
+ * @param console whether to serve the console at {@code /console}. It needs the gateway
  */
 @API(status = API.Status.EXPERIMENTAL)
-public record HttpSettings(List<String> urls, Set<String> origins, Set<String> hosts, boolean gateway, boolean v2) {
+public record HttpSettings(
+        List<String> urls, Set<String> origins, Set<String> hosts, boolean gateway, boolean v2, boolean console) {
     /** Defaults of etcd. */
     public static final HttpSettings DEFAULTS = new HttpSettings(List.of(), Set.of("*"), Set.of("*"), true, false);
 
@@ -28,12 +30,35 @@ public record HttpSettings(List<String> urls, Set<String> origins, Set<String> h
     }
 
     /**
+     * Creates settings without the console.
+     *
+     * @param urls see {@link #urls}
+     * @param origins see {@link #origins}
+     * @param hosts see {@link #hosts}
+     * @param gateway see {@link #gateway}
+     * @param v2 see {@link #v2}
+     */
+    public HttpSettings(List<String> urls, Set<String> origins, Set<String> hosts, boolean gateway, boolean v2) {
+        this(urls, origins, hosts, gateway, v2, false);
+    }
+
+    /**
      * Returns a copy with another value of {@link #urls}.
      *
      * @param value URLs to listen on for HTTP without gRPC
      * @return the copy
      */
     public HttpSettings withUrls(List<String> value) {
-        return new HttpSettings(value, origins, hosts, gateway, v2);
+        return new HttpSettings(value, origins, hosts, gateway, v2, console);
+    }
+
+    /**
+     * Returns a copy with another value of {@link #console}.
+     *
+     * @param value whether to serve the console
+     * @return the copy
+     */
+    public HttpSettings withConsole(boolean value) {
+        return new HttpSettings(urls, origins, hosts, gateway, v2, value);
     }
 }

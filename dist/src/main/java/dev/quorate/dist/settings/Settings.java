@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.settings;
 
+import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.config.ClientConfig;
 import dev.quorate.server.config.ClusterConfig;
@@ -71,10 +72,14 @@ public final class Settings {
         return flags;
     }
 
-    /** Unlike an embedded member, the server listens by default. The launcher can select another default engine. */
+    /**
+     * Unlike an embedded member, the server listens and has a console by default. The launcher can select another
+     * default engine, and no console.
+     */
     private static MemberConfig defaults(String name) {
         List<String> clientUrls = List.of("http://localhost:2379");
         List<String> peerUrls = PeerConfig.DEFAULTS.advertiseUrls();
+        boolean console = Boolean.parseBoolean(System.getProperty("quorate.console", "true"));
         return new MemberConfig(
                 MemberConfig.DEFAULTS.name(),
                 StorageConfig.DEFAULTS
@@ -82,7 +87,10 @@ public final class Settings {
                         .withDataDir(Path.of(name + ".etcd")),
                 ClusterConfig.DEFAULTS.withInitialMembers(
                         Optional.of(InitialCluster.of(MemberConfig.DEFAULTS.name(), peerUrls))),
-                ClientConfig.DEFAULTS.withListenUrls(clientUrls).withAdvertiseUrls(clientUrls),
+                ClientConfig.DEFAULTS
+                        .withListenUrls(clientUrls)
+                        .withAdvertiseUrls(clientUrls)
+                        .withHttpSettings(HttpSettings.DEFAULTS.withConsole(console)),
                 PeerConfig.DEFAULTS.withListenUrls(peerUrls),
                 ConsensusConfig.DEFAULTS,
                 ServiceConfig.DEFAULTS,

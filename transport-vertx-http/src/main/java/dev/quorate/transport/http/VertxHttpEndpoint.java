@@ -10,6 +10,7 @@ import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.log.Logs;
+import dev.quorate.transport.http.console.ConsoleRoutes;
 import dev.quorate.transport.http.gateway.GatewayRoutes;
 import dev.quorate.transport.http.route.RouteSet;
 import dev.quorate.transport.http.route.Router;
@@ -82,9 +83,12 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
             sets.add(V2Routes.disabled());
         }
         start(localAddress, AccessRules.of(http), http.gateway(), services.memory(), running -> {
+            Executor pool = task -> running.executeBlocking(Executors.callable(task), false);
+            if (http.console()) {
+                sets.add(http.gateway() ? new ConsoleRoutes(pool) : ConsoleRoutes.withoutGateway());
+            }
             if (http.gateway()) {
                 Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop
-                Executor pool = task -> running.executeBlocking(Executors.callable(task), false);
                 sets.add(new GatewayRoutes(services, settings, shown, loop, pool));
             }
             return new Router(sets);

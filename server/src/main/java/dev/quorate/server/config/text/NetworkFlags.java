@@ -56,7 +56,12 @@ public final class NetworkFlags {
                 in.flag("enable-grpc-gateway", "Serve the v3 API as JSON over HTTP.")
                         .bool(now.gateway()),
                 in.flag("enable-v2", "Serve the v2 API, on the keys of the v3 store.")
-                        .bool(now.v2()));
+                        .bool(now.v2()),
+                in.flag(
+                                "enable-console",
+                                "Serve the web console at `/console`. It needs the JSON gateway. Off by default under the name `etcd` and in an embedded member.")
+                        .own()
+                        .bool(now.console()));
     }
 
     /** Declares the limit of streams, for the member and the gRPC proxy. */
