@@ -139,6 +139,49 @@
 
   <profiles>
     <profile>
+      <!-- Writes the two archives and the Debian package to target/packages: mvn -Dquick=dist -Dpackages -pl dist -am package -->
+      <id>packages</id>
+      <activation><property><name>packages</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id><phase>prepare-package</phase><goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>xml</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeLicenseText>true</includeLicenseText> <!-- most jars lack the text of their license -->
+                  <skipNotDeployed>false</skipNotDeployed>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>packages</id><phase>package</phase><goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>bash</executable>
+                  <arguments>
+                    <argument>${project.basedir}/src/main/packages/build</argument>
+                    <argument>${project.build.directory}</argument>
+                    <argument>${project.version}</argument>
+                    <argument>${java.home}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Failsafe itself ignores -DskipTests. -->
       <id>no-tests</id>
       <activation><property><name>skipTests</name><value>true</value></property></activation>
