@@ -43,7 +43,8 @@ async function post(path, request, signal) {
     const timer = setTimeout(() => late.abort(), TIMEOUT_MILLIS);
     let response;
     try {
-      response = await fetch(path, {
+      // Relative, so that the path prefix of a reverse proxy stays.
+      response = await fetch(`..${path}`, {
         method: "POST",
         headers: { "Content-Type": "application/json", ...(token ? { Authorization: token } : {}) },
         body: JSON.stringify(request),

@@ -1,0 +1,255 @@
+// The frame and the view of keys, as a user meets them. One member and one browser serve all steps.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { base64, openConsole, screenshot, startMember, until } from './harness.js';
+
+const PAGE_KEYS = 100;
+const bytes = (text) => Buffer.from(text, 'latin1');
+
+test('keys', async (t) => {
+  const member = await startMember(t);
+  const page = await openConsole(t, member, '#/keys');
+  page.on('dialog', (dialog) => dialog.accept()); // the question before an unsaved edit is left
+
+  const button = (name) => page.getByRole('button', { name, exact: true });
+  const see = (text, selector = 'body') => page.locator(selector).filter({ hasText: text }).first().waitFor();
+  const row = (name) => page.locator('.tree a > span').getByText(name, { exact: true });
+  const editor = page.getByLabel('Value', { exact: true });
+  const stored = async (key) => (await member.call('/v3/kv/range', { key: base64(key) })).kvs?.[0];
+  const holds = (key, value) => until(`the value of ${key}`, async () => (await stored(key)).value === base64(value));
+  const remove = (key) => member.call('/v3/kv/deleterange', { key: base64(key) });
+
+  /** Loads the view anew, so that no step depends on what another has left on the screen. */
+  async function open(parameters = {}) {
+    await page.goto('about:blank');
+    await page.goto(`${member.url}/console/#/keys?${new URLSearchParams(parameters)}`);
+  }
+
+  async function search(prefix) {
+    await page.getByLabel('Prefix').fill(prefix);
+    await page.keyboard.press('Enter');
+  }
+
+  async function putAll(keys) {
+    for (let i = 0; i < keys.length; i += 128) {
+      await member.call('/v3/kv/txn', { success: keys.slice(i, i + 128).map((key) => ({ request_put: { key: base64(key), value: 'eA==' } })) });
+    }
+  }
+
+  await t.test('browses by keyboard, and shows changes live', async () => {
+    await member.put('app/db/url', '{"id":9007199254740993,"tags":[]}');
+    await see('1 key', '.browser');
+    await row('All keys').locator('..').focus();
+    for (const [name, press] of [['app/', 'ArrowRight'], ['db/', 'ArrowRight'], ['url', 'Enter']]) {
+      await row(name).waitFor();
+      await page.keyboard.press('ArrowDown');
+      await page.keyboard.press(press);
+    }
+    assert.equal(await page.locator('.value').textContent(), '{\n  "id": 9007199254740993,\n  "tags": []\n}');
+    await button('Hex').press('Enter');
+    await see('7b 22 69 64', '.value');
+    await button('Text').press('Enter');
+    await member.put('app/db/url', 'changed elsewhere');
+    await see('changed elsewhere', '.value');
+    await member.put('app/db/user', '');
+    await row('user').waitFor();
+    await remove('app/db/url');
+    await see('This key has been deleted');
+    await row('url').waitFor({ state: 'detached' });
+  });
+
+  await t.test('shows markup and invalid UTF-8 as text', async () => {
+    const markup = '<img src=x onerror=alert(1)><script>alert(2)<\\script>';
+    await member.put(bytes(`odd/${markup}\xff\n`), bytes(`</pre><script>alert(3)</script>\xc3\x28\xed\xa0\x80\xe2\x80\xae\xc3\xa9\\x41`));
+    await open({ prefix: 'odd/' });
+    await row(`${markup}\\xff\\x0a`).click();
+    await page.reload(); // the address holds the exact key
+    assert.equal(await page.locator('.value').textContent(), '</pre><script>alert(3)</script>\\xc3(\\xed\\xa0\\x80\\xe2\\x80\\xaeé\\x5cx41');
+    assert.equal(await page.locator('.name').textContent(), `odd/${markup}\\xff\\x0a`);
+    assert.equal(await page.locator('main img, main script').count(), 0);
+    await screenshot(page, 'keys-markup');
+  });
+
+  await t.test('an edit keeps the lease and the other bytes', async () => {
+    const { ID: lease } = await member.call('/v3/lease/grant', { TTL: 3600, ID: '9007199254740993' });
+    const everyByte = String.fromCharCode(...Array(256).keys());
+    for (const [i, value] of ['\xef\xbb\xbfa\r\nb\r\n', `\na\r\nb\nc\r\\x41\\${everyByte}`].entries()) {
+      await member.call('/v3/kv/put', { key: base64(`edit/${i}`), value: base64(bytes(value)), lease });
+      await open({ key: `edit/${i}` });
+      await button('Edit').click();
+      await page.keyboard.press('Control+End');
+      await page.keyboard.type('!');
+      await page.keyboard.press('Control+Enter');
+      await holds(`edit/${i}`, bytes(`${value}!`));
+      assert.equal((await stored(`edit/${i}`)).lease, lease);
+    }
+  });
+
+  await t.test('a conflict loses neither value', async () => {
+    await member.put('conflict', 'first');
+    await open({ key: 'conflict' });
+    await button('Edit').click();
+    await editor.fill('mine');
+    await member.put('conflict', 'theirs');
+    await see('theirs', '.history ins');
+    await page.getByRole('link', { name: 'Leases' }).click();
+    await editor.waitFor({ state: 'detached' });
+    await page.goBack();
+    await button('Save').click();
+    await see('Not saved: someone changed this key', '[role=alert]');
+    await see('theirs', 'form del');
+    await screenshot(page, 'keys-conflict');
+    assert.equal(await editor.inputValue(), 'mine');
+    assert.equal((await stored('conflict')).value, base64('theirs'));
+    await remove('conflict');
+    await button('Overwrite').click();
+    await button('Create it again, without a lease').click();
+    await holds('conflict', 'mine');
+  });
+
+  await t.test('creates a key, but not over another', async () => {
+    await member.put('new/taken', 'old');
+    await open({ prefix: 'new/' });
+    await button('New key').click();
+    await page.keyboard.type('taken');
+    await editor.fill('fresh');
+    await button('Save').click();
+    await see('this key exists already', '[role=alert]');
+    await page.getByRole('textbox', { name: 'Key', exact: true }).fill('new/free');
+    await button('Save').click();
+    await see('fresh', '.value');
+    assert.deepEqual([(await stored('new/taken')).value, (await stored('new/free')).value], [base64('old'), base64('fresh')]);
+  });
+
+  await t.test('the history has diffs, and ends at a compaction', async () => {
+    const revisions = [];
+    for (let i = 1; i <= 6; i++) revisions.push((await member.put('history', `a${i}\nsame\nb${i}`)).header.revision);
+    await member.call('/v3/kv/compaction', { revision: revisions[1] });
+    await open({ key: 'history' });
+    await button('Older versions').click();
+    await see('Earlier versions have been compacted');
+    assert.equal(await page.locator('.history li').count(), 5);
+    assert.deepEqual(await page.locator('.diff').first().locator('*').allTextContents(), ['- a5', '+ a6', '  same', '- b5', '+ b6']);
+  });
+
+  await t.test('a deletion removes no more keys than it has said', async () => {
+    await putAll(['gone/a', 'gone/b/c', 'gone0']);
+    await open({ prefix: 'gone/' });
+    await button('Delete all…').click();
+    await button('Delete 2 keys').waitFor();
+    await member.put('gone/late', '');
+    await button('Delete 2 keys').click();
+    await button('Delete 3 keys').waitFor();
+    await screenshot(page, 'keys-delete');
+    assert.ok(await stored('gone/a'));
+    await button('Delete 3 keys').click();
+    await see('0 keys', '.browser');
+    await open({ key: 'gone0' });
+    await button('Delete…').click();
+    await button('Delete 1 key').click();
+    await see('This key has been deleted');
+    assert.equal(await stored('gone0'), undefined);
+  });
+
+  await t.test('reads one page of a large store, and skips over folders', async () => {
+    const names = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(4, '0'));
+    await putAll(['big/a', ...names.map((name) => `big/many/${name}`), 'big/many0', 'big/y/1', 'big/y/2', 'big/z']);
+    await page.goto('about:blank');
+    let read = 0;
+    await page.route('**/v3/kv/range', async (route) => {
+      const response = await member.call('/v3/kv/range', route.request().postDataJSON());
+      read += response.kvs?.length ?? 0;
+      await route.fulfill({ json: response });
+    });
+    async function shows(status, rows) {
+      await see(status, '.browser [role=status]');
+      assert.deepEqual(await page.locator('.tree a:not(.open) > *').allTextContents(), rows);
+      assert.ok(read > 0 && read <= PAGE_KEYS, `${read} keys were read`);
+      read = 0;
+    }
+    await open({ prefix: 'big/' });
+    await shows('5,005 keys', ['a', 'many/', '5,000', 'many0', 'y/', '2', 'z']);
+    await row('many/').click();
+    await shows('5,000 keys', names.slice(0, 100));
+    await button('Next').click();
+    await shows('Page 2', names.slice(100, 200));
+    await screenshot(page, 'keys-page');
+    await button('Previous').click();
+    await shows('5,000 keys', names.slice(0, 100));
+    await search('big/many/499');
+    await shows('10 keys', names.slice(4990));
+    await page.unroute('**/v3/kv/range');
+  });
+
+  await t.test('says that the member is gone, and goes on when it is back', async () => {
+    await member.put('restart', 'before');
+    await open({ key: 'restart' });
+    await see('before', '.value');
+    await member.stop('SIGTERM');
+    await page.locator('#offline').waitFor();
+    await screenshot(page, 'keys-offline');
+    await member.start();
+    await member.put('restart', 'after');
+    await see('after', '.value');
+    await page.locator('#offline').waitFor({ state: 'hidden' });
+  });
+
+  await t.test('a user logs in, and has the rights of the roles', async () => {
+    await page.goto('about:blank');
+    await putAll(['team/a', 'shared/a', 'secret/a', 'span/a', 'span/b', 'span/x']);
+    const auth = (path, request, token) => member.call(`/v3/auth/${path}`, request, token);
+    for (const name of ['root', 'ada']) {
+      await auth('user/add', { name, password: 'right' });
+      await auth('role/add', { name });
+      await auth('user/grant', { user: name, role: name });
+    }
+    for (const [permType, key, end] of [['READWRITE', 'team/', 'team0'], ['READ', 'shared/', 'shared0'], ['READ', 'span/b', 'span/m']]) {
+      await auth('role/grant', { name: 'ada', perm: { permType, key: base64(key), range_end: base64(end) } });
+    }
+    await auth('enable');
+    async function logIn(password) {
+      await page.getByLabel('User', { exact: true }).fill('ada');
+      await page.getByLabel('Password').fill(password);
+      await page.keyboard.press('Enter');
+    }
+
+    await open();
+    await logIn('wrong');
+    await see('invalid user ID or password', 'dialog');
+    await screenshot(page, 'login');
+    await logIn('right');
+    await see('Your roles do not allow this', '.browser');
+    await button('span/b up to span/m').waitFor();
+    await screenshot(page, 'keys-refused');
+    await button('span/b up to span/m').click();
+    await row('span/').click();
+    await row('b').waitFor();
+    await see('1 key in your range');
+    assert.deepEqual(await page.evaluate(() => [localStorage.length, document.cookie]), [0, '']);
+
+    await open({ key: 'secret/a' });
+    await see('permission denied', '[aria-label=Key]');
+    await button('shared/*').click();
+    await row('a').click();
+    await button('Edit').click();
+    await button('Save').click();
+    await see('permission denied', 'form');
+    await button('Cancel').click();
+
+    await open({ key: 'team/a' });
+    await button('Edit').click();
+    await editor.fill('typed before the token ended');
+    await see('1 key', '.browser');
+    // A change of the password ends the tokens of a user. The click also works if the login is open already.
+    const { token } = await auth('authenticate', { name: 'root', password: 'right' });
+    await auth('user/changepw', { name: 'ada', password: 'newer' }, token);
+    await button('Save').dispatchEvent('click');
+    await see('Your session has ended', 'dialog');
+    await logIn('newer');
+    await see('typed before the token ended', '.value');
+
+    await button('Log out').click();
+    await see('This cluster needs a login', 'dialog');
+    assert.equal(await page.evaluate(() => sessionStorage.length), 0);
+  });
+});
