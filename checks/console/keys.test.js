@@ -19,11 +19,12 @@ test('keys', async (t) => {
   const holds = (key, value) => until(`the value of ${key}`, async () => (await stored(key)).value === base64(value));
   const remove = (key) => member.call('/v3/kv/deleterange', { key: base64(key) });
 
-  /** Loads the view anew, so that no step depends on what another has left on the screen. */
-  async function open(parameters = {}) {
-    await page.goto('about:blank');
-    await page.goto(`${member.url}/console/#/keys?${new URLSearchParams(parameters)}`);
-  }
+  /** Opens the view anew, also at the same address. What the previous step has left on the screen is gone afterwards. */
+  const open = (parameters = {}) => page.evaluate((hash) => {
+    history.pushState(null, '', hash);
+    dispatchEvent(new Event('hashchange'));
+  }, `#/keys?${new URLSearchParams(parameters)}`);
+  const load = (hash) => page.goto(`${member.url}/console/${hash}`);
 
   async function search(prefix) {
     await page.getByLabel('Prefix').fill(prefix);
@@ -152,9 +153,11 @@ test('keys', async (t) => {
   });
 
   await t.test('reads one page of a large store, and skips over folders', async () => {
+    await page.goto('about:blank');
     const names = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(4, '0'));
     await putAll(['big/a', ...names.map((name) => `big/many/${name}`), 'big/many0', 'big/y/1', 'big/y/2', 'big/z']);
-    await page.goto('about:blank');
+    const folders = names.slice(0, 40).map((name) => `${name}/`);
+    await putAll(folders.flatMap((folder) => [...'abcde'].map((name) => `wide/${folder}${name}`)));
     let read = 0;
     await page.route('**/v3/kv/range', async (route) => {
       const response = await member.call('/v3/kv/range', route.request().postDataJSON());
@@ -167,7 +170,7 @@ test('keys', async (t) => {
       assert.ok(read > 0 && read <= PAGE_KEYS, `${read} keys were read`);
       read = 0;
     }
-    await open({ prefix: 'big/' });
+    await load('#/keys?prefix=big/');
     await shows('5,005 keys', ['a', 'many/', '5,000', 'many0', 'y/', '2', 'z']);
     await row('many/').click();
     await shows('5,000 keys', names.slice(0, 100));
@@ -178,6 +181,10 @@ test('keys', async (t) => {
     await shows('5,000 keys', names.slice(0, 100));
     await search('big/many/499');
     await shows('10 keys', names.slice(4990));
+    await search('wide/');
+    await shows('200 keys', folders.slice(0, 30).flatMap((folder) => [folder, '5']));
+    await button('Next').click();
+    await shows('Page 2', folders.slice(30).flatMap((folder) => [folder, '5']));
     await page.unroute('**/v3/kv/range');
   });
 
@@ -213,7 +220,7 @@ test('keys', async (t) => {
       await page.keyboard.press('Enter');
     }
 
-    await open();
+    await load('#/keys');
     await logIn('wrong');
     await see('invalid user ID or password', 'dialog');
     await screenshot(page, 'login');
@@ -243,12 +250,12 @@ test('keys', async (t) => {
     // A change of the password ends the tokens of a user. The click also works if the login is open already.
     const { token } = await auth('authenticate', { name: 'root', password: 'right' });
     await auth('user/changepw', { name: 'ada', password: 'newer' }, token);
-    await button('Save').dispatchEvent('click');
+    await page.getByText('Save', { exact: true }).dispatchEvent('click');
     await see('Your session has ended', 'dialog');
     await logIn('newer');
     await see('typed before the token ended', '.value');
 
-    await button('Log out').click();
+    await Promise.all([page.waitForEvent('load'), button('Log out').click()]);
     await see('This cluster needs a login', 'dialog');
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   });

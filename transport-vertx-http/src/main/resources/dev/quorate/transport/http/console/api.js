@@ -34,9 +34,10 @@ export function logOut() {
  * @param {string} path
  * @param {object} request
  * @param {AbortSignal | undefined} signal
+ * @param {Record<string, string>} [headers]
  * @returns {Promise<Response>}
  */
-async function post(path, request, signal) {
+async function post(path, request, signal, headers) {
   for (;;) {
     const token = sessionStorage.getItem("token");
     const late = new AbortController();
@@ -46,7 +47,7 @@ async function post(path, request, signal) {
       // Relative, so that the path prefix of a reverse proxy stays.
       response = await fetch(`..${path}`, {
         method: "POST",
-        headers: { "Content-Type": "application/json", ...(token ? { Authorization: token } : {}) },
+        headers: { "Content-Type": "application/json", ...headers, ...(token ? { Authorization: token } : {}) },
         body: JSON.stringify(request),
         signal: signal ? AbortSignal.any([signal, late.signal]) : late.signal,
       });
@@ -85,7 +86,8 @@ export async function call(path, request, signal) {
  * @param {AbortSignal} signal
  */
 export async function stream(path, request, onMessage, signal) {
-  const { body } = await post(path, request, signal);
+  // A member without a leader ends the stream. Otherwise its silence would look like no change.
+  const { body } = await post(path, request, signal, { "Grpc-Metadata-Hasleader": "true" });
   if (!body) return;
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   try {

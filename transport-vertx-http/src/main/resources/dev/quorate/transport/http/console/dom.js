@@ -37,6 +37,13 @@ export function fill(element, ...children) {
   if (successor instanceof HTMLElement) successor.focus({ preventScroll: true });
 }
 
+/** Waits while a link or button is pressed: a click on an element that is replaced meanwhile would be lost. */
+export async function afterClick() {
+  for (let i = 0; i < 20 && document.querySelector("a:active, button:active"); i++) {
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  }
+}
+
 /**
  * @param {string} label
  * @param {() => unknown} onclick

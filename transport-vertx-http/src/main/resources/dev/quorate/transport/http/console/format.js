@@ -54,7 +54,7 @@ function render(bytes, format) {
  */
 export function valueView(bytes, format) {
   const text = render(bytes, format);
-  const view = h("pre", { class: "value", tabindex: 0, "data-id": "value" }, text.slice(0, SHOWN_CHARACTERS));
+  const view = h("pre", { class: `value ${format}`, tabindex: 0, "data-id": "value" }, text.slice(0, SHOWN_CHARACTERS));
   if (text.length > SHOWN_CHARACTERS) view.append("\n", button("Show the rest", () => fill(view, text)));
   return view;
 }
@@ -102,5 +102,5 @@ export function diffView(before, after, format) {
     return h(line[0] === "-" ? "del" : line[0] === "+" ? "ins" : "span", {}, `${line[0]} ${text}`);
   });
   const rest = shown.length - rows.length;
-  return h("pre", { class: "diff" }, rows, rest > 0 && h("span", {}, `${rest} more lines`));
+  return h("pre", { class: `diff ${format}` }, rows, rest > 0 && h("span", {}, `${rest} more lines`));
 }

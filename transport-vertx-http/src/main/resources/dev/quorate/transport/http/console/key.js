@@ -1,7 +1,7 @@
 // One key: its value, its history and its editor.
 
 import { display, fromBase64, toBase64 } from "./bytes.js";
-import { button, fill, h, problem, size } from "./dom.js";
+import { afterClick, button, fill, h, problem, size } from "./dom.js";
 import { askToDelete, editors, openEditor } from "./edit.js";
 import { diffView, indented, valueView } from "./format.js";
 import { follow, readKey } from "./store.js";
@@ -72,8 +72,9 @@ export function showKey(root, bytes, signal) {
 
   /** @param {Stored} stored */
   function factsOf({ value, version, create_revision, mod_revision, lease }) {
-    const all = { Size: size(fromBase64(value).length), Version: version, Created: create_revision, Modified: mod_revision };
-    const leased = lease ? h("a", { href: "#/leases" }, BigInt.asUintN(64, BigInt(lease)).toString(16).padStart(16, "0")) : "none";
+    const all = { Size: size(fromBase64(value).length), Version: version, "Created at revision": create_revision, "Changed at revision": mod_revision };
+    const id = BigInt(lease ?? 0).toString(16);
+    const leased = lease ? h("a", { href: `#/leases?lease=${id}` }, id) : "none";
     return Object.entries({ ...all, Lease: leased }).map(([name, fact]) => h("span", {}, h("small", { class: "muted" }, name), fact));
   }
 
@@ -104,6 +105,8 @@ export function showKey(root, bytes, signal) {
 
   async function read() {
     const { stored: current, revision } = await readKey(key, signal);
+    await afterClick();
+    signal.throwIfAborted();
     const changed = !drawings || current?.mod_revision !== (exists ? stored?.mod_revision : undefined);
     fill(failure);
     exists = Boolean(current);

@@ -1,7 +1,7 @@
 // The view of keys: a tree that is open along one prefix and shows one page below it, beside the chosen key.
 
 import { display, fromBase64, parse, toBase64 } from "./bytes.js";
-import { button, fill, h, isRefusal, problem } from "./dom.js";
+import { afterClick, button, fill, h, isRefusal, problem } from "./dom.js";
 import { askToDelete, editors, keysText, openEditor } from "./edit.js";
 import { showKey } from "./key.js";
 import { follow, rangeOf, readableRanges, readPage, SLASH } from "./store.js";
@@ -49,7 +49,7 @@ export function show(root, signal, parameters) {
   const search = h("input", { type: "search", class: "mono", placeholder: "Search by prefix", "aria-label": "Prefix", spellcheck: "false" });
   const tree = h("div", { class: "tree", role: "navigation", "aria-label": "Keys" });
   const failure = h("div");
-  const footer = h("div", { class: "actions" });
+  const footer = h("div", { class: "actions" }, h("span", { class: "muted" }));
   const detail = h("section", { class: "card", "aria-label": "Key" });
 
   const address = (to = prefix, chosen = key) => `#/keys?${new URLSearchParams({ prefix: display(to), key: display(chosen) })}`;
@@ -105,6 +105,7 @@ export function show(root, signal, parameters) {
     link.onclick = (event) => {
       if (event.ctrlKey || event.metaKey || event.shiftKey) return;
       event.preventDefault();
+      if (!target.length) within = undefined;
       if (!leaf) return browse(target);
       choose(target);
       remember();
@@ -156,6 +157,8 @@ export function show(root, signal, parameters) {
 
     async function read() {
       const { entries, count, next, revision } = await readPage(prefix, range, current);
+      await afterClick();
+      current.throwIfAborted();
       const above = path();
       const rows = entries.map((entry) => {
         const label = display(entry.key.slice(folderOf(prefix).length)) || display(entry.key);
@@ -180,7 +183,7 @@ export function show(root, signal, parameters) {
 
     follow(range, current, read, async (error) => {
       fill(failure, problem(error));
-      if (!seen) fill(footer);
+      if (!seen) fill(footer, h("span", { class: "muted" }));
       if (!isRefusal(error)) return;
       const ranges = await readableRanges(current).catch(() => []); // the refusal is on the screen already
       if (ranges.length && !current.aborted) failure.append(h("p", {}, "You may read:"), h("div", { class: "actions mono" }, ranges.map(offer)));

@@ -11,6 +11,8 @@ import { isRefusal } from "./dom.js";
 
 /** The most keys that are read for one page. */
 const PAGE_KEYS = 100;
+/** A large folder takes a request of its own, so a page of such folders is shorter. */
+const PAGE_REQUESTS = 30;
 export const SLASH = 0x2f;
 /** A zero byte: the first key, and as the end of a range, no end. */
 const ZERO = "AA==";
@@ -41,7 +43,8 @@ export async function readPage(prefix, range, signal) {
   /** @type {Page} */
   const page = { entries: [], count: 0n, next: range.key, revision: 0n };
   let counted = 0n;
-  for (let budget = PAGE_KEYS, limit = 4; page.next; ) {
+  for (let budget = PAGE_KEYS, limit = 4, requests = 0; page.next; requests++) {
+    if (requests === PAGE_REQUESTS) budget = 0;
     const size = budget ? { keys_only: true, limit: Math.min(limit, budget) } : { count_only: true };
     const response = await call("/v3/kv/range", { ...range, ...size, key: page.next, revision: `${page.revision}` }, signal);
     const remaining = BigInt(response.count ?? 0);
