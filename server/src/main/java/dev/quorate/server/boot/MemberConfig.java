@@ -162,7 +162,7 @@ public record MemberConfig(
         private AutoCompactionMode autoCompactionMode = AutoCompactionMode.PERIODIC;
         private long autoCompactionRetention = 0;
         private int compactionBatchLimit = 1000;
-        private Duration compactionPause = Duration.ofMillis(10);
+        private Duration compactionPause = Duration.ZERO;
         private boolean leaseCheckpoint = false;
         private boolean unsafeNoSync = false;
 
