@@ -368,6 +368,7 @@ public final class Member {
             set.replication.proposals().expire();
         });
         every(AppliedWaits.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, waits::expire);
+        every(FollowerLag.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, new FollowerLag(log, environment.metrics())::sample);
         set.schedule(settings, this::every);
         every(settings.electionMillis(), TimeUnit.MILLISECONDS, leaders::tick);
         every(StalledWorkers.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, stalledWorkers::tick);

@@ -24,7 +24,7 @@ public final class FakeLog implements Consensus {
     public final List<Long> rejectedConfChanges = new ArrayList<>();
     final List<Long> transfers = new ArrayList<>();
     LongConsumer onTransfer = target -> {};
-    public List<MemberProgress> progress = List.of();
+    public volatile List<MemberProgress> progress = List.of();
     public List<String> stalled = List.of();
     private volatile ConsensusStatus status;
     private boolean applies = true;

@@ -14,6 +14,7 @@ import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.PeerCallNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -195,6 +196,32 @@ class MemberInClusterTest {
                 .id();
         assertThat(test.metrics.value("etcd_network_known_peers 1 " + Long.toHexString(added)))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void reportsTheLagOfFollowersWhileItLeads() {
+        test.connect(2, 3, 4).log.lead(1);
+        awaitVersion("3.0.0");
+        get(put());
+        test.log.progress = List.of(progress(1, 1), progress(2, Long.MAX_VALUE), progress(3, 1));
+        Conditions.await(
+                "the lag of member 3",
+                () -> lag(3) > 0 && lag(3) == test.log.status().commitIndex() - 1);
+        assertThat(lag(2)).isZero();
+        assertThat(lag(1)).as("no gauge for the leader").isEqualTo(-1);
+
+        test.log.progress = List.of(progress(1, 1), progress(3, 1));
+        Conditions.await("no lag of a removed member", () -> Double.isNaN(lag(2)));
+        test.log.lead(3);
+        assertThat(lag(3)).isNaN();
+    }
+
+    private static MemberProgress progress(long id, long match) {
+        return new MemberProgress(id, false, match, match, "StateReplicate", true);
+    }
+
+    private double lag(long id) {
+        return test.metrics.value("quorate_follower_lag_entries " + id);
     }
 
     @Test
