@@ -1,0 +1,89 @@
+// The view of the cluster.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { openConsole, screenshot, startCluster, until } from './harness.js';
+
+test('the view of the cluster', async (t) => {
+  const members = await startCluster(t);
+  const [own, other, third] = members;
+  const ids = await Promise.all(members.map(async (member) => (await member.call('/v3/maintenance/status')).header.member_id));
+  const page = await openConsole(t, own, '#/cluster');
+  const region = (name) => page.getByRole('region', { name });
+  const cells = (member) => region('Members').getByRole('row').filter({ hasText: member.url }).getByRole('cell').allTextContents();
+  const leader = () => page.getByRole('group', { name: 'Leader' }).locator('.figure').textContent();
+
+  /** Waits until `member` leads and the page shows `condition`. A busy machine may cause other elections meanwhile. */
+  const whileLeading = (member, what, condition) => until(what, async () => {
+    const targetID = ids[members.indexOf(member)];
+    const status = await own.call('/v3/maintenance/status');
+    if (status.leader !== targetID) await members[ids.indexOf(status.leader)].call('/v3/maintenance/transfer-leadership', { targetID });
+    return await leader() === member.name && condition();
+  });
+
+  await t.test('follows a change of the leader, and shows lag only where it is known', async () => {
+    await whileLeading(other, 'a follower without figures of lag', async () =>
+      (await cells(other))[2] === 'leader' && (await cells(third)).slice(2, 5).join() === 'follower,connected,unknown');
+    await whileLeading(own, 'a leader with figures of lag', async () =>
+      (await cells(other)).slice(2, 5).join() === 'follower,connected,0 entries');
+    assert.equal((await cells(own))[1], BigInt(ids[0]).toString(16));
+    assert.match(await page.getByRole('group', { name: 'Size' }).textContent(), /B of 2\.0 GiB/);
+  });
+
+  await t.test('plots requests and their latency', async () => {
+    const legend = (name) => page.getByRole('figure', { name }).textContent();
+    await until('rates and latencies above zero', async () => {
+      await own.put('a', 'b');
+      await own.call('/v3/kv/range', { key: 'YQ==' });
+      return /Reads: [0.]*[1-9].*Writes: [0.]*[1-9]/.test(await legend('Requests per second'))
+        && /Mean: [0.]*[1-9].*percentile: [1-9]/.test(await legend('Latency'));
+    });
+    assert.equal(await page.locator('figure canvas').count(), 2);
+    await screenshot(page, 'cluster');
+  });
+
+  await t.test('derives exact figures from two readings', async () => {
+    const [steady, restarted] = await page.evaluate(async () => {
+      const { traffic } = await import('./metrics.js');
+      const reading = (seconds, n) => ({
+        seconds,
+        samples: new Map(Object.entries({
+          count: [[{ type: 'Range', success: 'true' }, 90], [{ type: 'Put', success: 'true' }, 8], [{ type: 'Put', success: 'false' }, 2]],
+          sum: [[{}, 0.25]],
+          bucket: [[{ le: '0.001' }, 98], [{ le: '0.002' }, 99], [{ le: '0.004' }, 100], [{ le: '+Inf' }, 100]],
+        }).map(([suffix, samples]) =>
+          [`etcd_server_request_duration_seconds_${suffix}`, samples.map(([labels, value]) => ({ labels, value: n * value }))])),
+      });
+      return [traffic(reading(10, 1), reading(12, 2)), traffic(reading(10, 2), reading(12, 1))];
+    });
+    assert.deepEqual(steady, { rates: [45, 5, 1], latencies: [2.5, 2] });
+    assert.deepEqual(restarted, { rates: [null, null, null], latencies: [null, null] });
+  });
+
+  await t.test('shows an alarm until it is disarmed', async () => {
+    const alarm = (action) => until(action, () => own.call('/v3/maintenance/alarm', { action, memberID: ids[1], alarm: 'NOSPACE' }));
+    await region('Alarms').getByText('No alarms.').waitFor();
+    await alarm('ACTIVATE');
+    await region('Alarms').getByRole('row', { name: /NOSPACE m2/ }).waitFor();
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await screenshot(page, 'cluster-alarm-dark');
+    await alarm('DEACTIVATE');
+    await region('Alarms').getByText('No alarms.').waitFor();
+  });
+
+  await t.test('shows that a stopped member falls behind', async () => {
+    await third.stop();
+    await until('a write', () => own.put('a', 'c'));
+    await whileLeading(own, 'lag', async () => /^not connected,[1-9][\d,]* entr/.test((await cells(third)).slice(3, 5).join()));
+  });
+
+  await t.test('works without a majority, and drops its figures when the member is gone', async () => {
+    await other.stop();
+    await page.getByRole('alert').filter({ hasText: 'This member knows no leader' }).waitFor();
+    assert.equal(await leader(), 'None');
+    await screenshot(page, 'cluster-no-leader-dark');
+    await own.stop();
+    await page.getByRole('alert').filter({ hasText: 'Cannot read the status' }).waitFor();
+    await region('Alarms').getByText('Unknown.').waitFor();
+    assert.equal(await page.getByRole('group', { name: 'Leader' }).count(), 0);
+  });
+});

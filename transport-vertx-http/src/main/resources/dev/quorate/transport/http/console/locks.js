@@ -1,0 +1,105 @@
+// Locks and elections. Each participant has the key NAME/LEASE, with its lease id in hexadecimal digits. The key with
+// the lowest create revision holds the lock, or leads.
+import { call } from "./api.js";
+import { display, fromBase64, keyLink, parse, prefixEnd, toBase64 } from "./bytes.js";
+import { h, repeat } from "./dom.js";
+import { failure, hex, loading, note, number, paged, section, table, update } from "./parts.js";
+
+/** @typedef {{key: string, create_revision: string, lease?: string, value?: string}} KeyValue */
+
+const SEARCH_KEYS = 500;
+const QUEUE_KEYS = 50;
+/** To sort by create revision, the server reads all keys of the queue. */
+const SORTED_KEYS_MAX = 1000;
+const VALUE_BYTES = 100;
+const SLASH = 0x2f;
+
+/** @param {string} id hexadecimal */
+export const leaseLink = (id) => h("a", { href: `#/leases?lease=${id}` }, h("code", {}, id));
+
+/** @param {Uint8Array} name */
+export const lockLink = (name) => h("a", { href: `#/leases?lock=${encodeURIComponent(display(name))}` }, display(name) || "(empty name)");
+
+/** Returns the name and the lease, if a key has the form of a participant's. @param {Uint8Array} key */
+export function participant(key) {
+  const slash = key.lastIndexOf(SLASH);
+  const lease = new TextDecoder().decode(key.subarray(slash + 1));
+  return slash >= 0 && /^-?[1-9a-f][0-9a-f]{0,15}$/.test(lease) ? { name: key.subarray(0, slash), lease } : undefined;
+}
+
+/**
+ * Returns a form that looks for locks, in one page of keys at a time.
+ * @param {Promise<string[] | undefined>} leases the ids, if the user may list them @param {AbortSignal} signal
+ */
+export function lockSearch(leases, signal) {
+  const known = leases.then((ids) => ids && new Set(ids));
+  const input = h("input", { spellcheck: "false" });
+  const form = h("form", { class: "actions" }, h("label", {}, "Name begins with ", input), h("button", {}, "Find locks"));
+  const results = h("div", { tabindex: "-1" });
+
+  /** @param {Uint8Array} from @param {Uint8Array} end */
+  const search = (from, end) => results.replaceChildren(loading("look for locks", async () => {
+    /** @type {{kvs?: KeyValue[], more?: boolean}} */
+    const { kvs = [], more } = await call("/v3/kv/range",
+      { key: toBase64(from), range_end: toBase64(end), limit: SEARCH_KEYS, keys_only: true }, signal);
+    const ids = await known; // a range without values has no leases either
+    const keys = kvs.map((kv) => fromBase64(kv.key));
+    const names = new Map(keys.map(participant).flatMap((found) =>
+      found && (ids?.has(found.lease) ?? true) ? [[toBase64(found.name), found.name]] : []));
+    const list = paged("locks", [...names.values()], (page) => table([ids ? "Name" : "Possible name"], page.map((name) => [lockLink(name)])));
+    if (!more) return [list];
+    const last = keys[keys.length - 1];
+    const further = h("button", { type: "button" }, "Search further");
+    further.addEventListener("click", () => {
+      search(Uint8Array.from([...last, 0]), end);
+      results.focus();
+    });
+    return [list, h("p", { class: "actions" }, further, h("span", { class: "muted" }, `Only ${SEARCH_KEYS} keys were searched, up to ${display(last)}`))];
+  }));
+
+  const start = () => {
+    const prefix = parse(input.value);
+    if (prefix.length) search(prefix, prefixEnd(prefix));
+    else search(Uint8Array.of(0), Uint8Array.of(0));
+  };
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    start();
+  });
+  start();
+  return h("div", {}, form, note("A user must be allowed to read all keys that begin with this text."), results);
+}
+
+/** @param {Uint8Array} name @param {AbortSignal} signal */
+async function queue(name, signal) {
+  const prefix = Uint8Array.from([...name, SLASH]);
+  const range = { key: toBase64(prefix), range_end: toBase64(prefixEnd(prefix)) };
+  const { count = 0, header } = await call("/v3/kv/range", { ...range, count_only: true }, signal);
+  if (Number(count) === 0) return [note("Nobody holds this lock.")];
+  if (Number(count) > SORTED_KEYS_MAX) {
+    throw new Error(`It has ${number(count)} keys, and the console sorts at most ${number(SORTED_KEYS_MAX)}.`);
+  }
+  /** @type {{kvs: KeyValue[]}} */
+  const { kvs } = await call("/v3/kv/range",
+    { ...range, revision: header.revision, sort_target: "CREATE", sort_order: "ASCEND", limit: QUEUE_KEYS }, signal);
+  const rows = kvs.map((kv, place) => {
+    const [key, value] = [fromBase64(kv.key), fromBase64(kv.value ?? "")];
+    return [
+      place === 0 ? h("strong", { class: "good" }, "holds") : `waits (${place})`,
+      h("a", { href: keyLink(key) }, display(key)),
+      kv.lease ? leaseLink(hex(kv.lease)) : h("span", { class: "bad" }, "none: never expires"),
+      number(kv.create_revision),
+      display(value.subarray(0, VALUE_BYTES)) + (value.length > VALUE_BYTES ? "…" : ""),
+    ];
+  });
+  const others = Number(count) - kvs.length;
+  return [table(["State", "Key", "Lease", "Create revision", "Value"], rows), note(others ? `Also waiting: ${number(others)}.` : "")];
+}
+
+/** Shows who holds and awaits a lock, and keeps that current. @param {Uint8Array} name @param {AbortSignal} signal */
+export function lockQueue(name, signal) {
+  const body = h("div", {}, note("Loading…"));
+  repeat(2000, signal, async () => update(body, ...await queue(name, signal).catch((error) => [failure("show this lock", error)])));
+  return section(`Lock or election ${display(name)}`,
+    note("The oldest key holds the lock, or leads the election. The others follow in this order."), body);
+}
