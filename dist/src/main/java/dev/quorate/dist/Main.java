@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
@@ -170,9 +171,12 @@ public final class Main {
             }
             member.failure().join(); // never completes: the shutdown hook ends the process
         }
+        Optional<String> console = StartLine.consoleAddress(config.clients().httpSettings(), member.clientUrls());
+        console.ifPresent(
+                address -> log.atInfo().addKeyValue("address", address).log("serving the console"));
         log.info("ready to serve client requests");
         if (environment.containsKey(FIRST_STEPS)) {
-            err.print(Usage.firstSteps(member.clientUrls(), config.storage().dataDir()));
+            err.print(Usage.firstSteps(member.clientUrls(), config.storage().dataDir(), console));
         }
         notifySupervisor(environment);
         Throwable cause = member.failure().join(); // after a signal, the shutdown hook ends the process

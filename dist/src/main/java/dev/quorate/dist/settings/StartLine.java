@@ -3,6 +3,7 @@ package dev.quorate.dist.settings;
 
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.DurationText;
+import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.server.config.ConsensusConfig;
 import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.config.MemberConfig;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -39,6 +41,23 @@ public final class StartLine {
         start.addMember(settings, member.config());
         start.addService(settings, member.config(), member.gates());
         start.line.log("starting an etcd server");
+    }
+
+    /**
+     * Returns the address at which a browser on this machine opens the console, if there is one.
+     *
+     * @param clientUrls with the actual port numbers
+     */
+    public static Optional<String> consoleAddress(HttpSettings http, List<String> clientUrls) {
+        if (!http.console() || !http.gateway()) {
+            return Optional.empty();
+        }
+        return (http.urls().isEmpty() ? clientUrls : http.urls())
+                .stream()
+                        .filter(url -> url.startsWith("http") && !url.endsWith(":0"))
+                        .map(url -> url.replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:")
+                                + "/console/")
+                        .findFirst();
     }
 
     private void addMember(Settings settings, MemberConfig config) {

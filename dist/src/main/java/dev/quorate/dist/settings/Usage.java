@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import org.apiguardian.api.API;
 
@@ -46,12 +47,14 @@ public final class Usage {
                 + "    Show the version.\n\n  quorated -h | --help\n    Show the flags.\n";
     }
 
-    /** Returns where the server listens, where its data is, and a request to try. */
-    public static String firstSteps(List<String> clientUrls, Path dataDir) {
+    /** Returns where the server listens, where its data is, a request to try, and the address of the console. */
+    public static String firstSteps(List<String> clientUrls, Path dataDir, Optional<String> console) {
         String endpoints = String.join(",", clientUrls);
         return "\nQuorate listens on " + endpoints + " and stores its data in " + dataDir.toAbsolutePath()
                 + ".\nPut a key:  etcdctl --endpoints=" + endpoints
-                + " put greeting hello\nStop the server with Ctrl-C.\n\n";
+                + " put greeting hello\n"
+                + console.map(address -> "Open the console:  " + address + "\n").orElse("")
+                + "Stop the server with Ctrl-C.\n\n";
     }
 
     /** Returns the settings by their group, without the flags that etcd ignores too. */

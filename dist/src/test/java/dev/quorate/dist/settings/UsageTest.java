@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UsageTest {
     @Test
     void firstStepsNameEndpointsAndDataDirectory() {
-        assertThat(Usage.firstSteps(List.of("http://127.0.0.1:2379", "http://10.0.0.1:2379"), Path.of("default.etcd")))
+        assertThat(Usage.firstSteps(
+                        List.of("http://127.0.0.1:2379", "http://10.0.0.1:2379"),
+                        Path.of("default.etcd"),
+                        Optional.empty()))
+                .doesNotContain("console")
                 .contains("etcdctl --endpoints=http://127.0.0.1:2379,http://10.0.0.1:2379 put ")
                 .contains(Path.of("default.etcd").toAbsolutePath().toString());
     }

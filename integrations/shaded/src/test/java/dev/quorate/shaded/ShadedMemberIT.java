@@ -79,7 +79,7 @@ class ShadedMemberIT {
     void servesGrpcAndHttp() throws IOException {
         String metricsUrl = "http://127.0.0.1:" + FreePort.next();
         try (EmbeddedMember member = EmbeddedMember.inMemory()
-                        .settings(Map.of("listen-metrics-urls", metricsUrl))
+                        .settings(Map.of("listen-metrics-urls", metricsUrl, "enable-console", "true"))
                         .listen("http://127.0.0.1:0")
                         .start();
                 Quorate remote = Quorate.builder(member.clientUrls().get(0))
@@ -90,6 +90,8 @@ class ShadedMemberIT {
 
             assertThat(http(url + "/v3/kv/range", "{\"key\":\"YQ==\"}")).contains("\"value\":\"Yg==\"");
             assertThat(http(url + "/health?serializable=true", "")).contains("\"health\":\"true\"");
+            assertThat(http(url + "/console/", "")).contains("<title>");
+            assertThat(http(url + "/console/uplot.js", "")).contains("uPlot as default");
             assertThat(http(metricsUrl + "/metrics", "")).contains("etcd_mvcc_put_total 1", "jvm_memory_used_bytes");
         }
     }
