@@ -3,13 +3,14 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,20 +96,14 @@ class LauncherTest {
         assertThat(start("new", "new")).contains("b.jar:" + added + ">");
     }
 
-    @ParameterizedTest
-    @CsvSource({"17.0.9, quoratectl.jsa", "25, quoratectl-25.jsa"})
-    void startsTheCommandLineUnderTheNameOfTheFile(String version, String archive)
-            throws IOException, InterruptedException {
+    @Test
+    void startsTheCommandLineUnderTheNameOfTheFile() throws IOException, InterruptedException {
         Files.createDirectories(work.resolve("home/compat"));
         Files.copy(Path.of("src/main/launch/quoratectl"), work.resolve("home/compat/etcdutl"));
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
-        Files.createFile(work.resolve("home/lib/quoratectl-25.jsa"));
-        java("some", "JAVA_VERSION=\"" + version + "\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
+        java("some", "JAVA_VERSION=\"17\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("compat/etcdutl", "some", "some").lines())
-                .contains(
-                        "<-XX:SharedArchiveFile=" + work.resolve("home/lib").resolve(archive) + ">",
-                        "<-Dquorate.program=etcdutl>",
-                        "<" + work.resolve("home/lib/c.jar") + ">")
+                .contains("<-Dquorate.program=etcdutl>", "<" + work.resolve("home/lib/c.jar") + ">")
                 .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8");
     }
 
@@ -190,25 +185,213 @@ class LauncherTest {
                 .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
     }
 
+    @Test
+    void prefersTheJavaOfTheInstallation() throws IOException, InterruptedException {
+        java("home/runtime", "JAVA_VERSION=\"17\"\n", "echo own");
+        java("new", "JAVA_VERSION=\"25\"\n", "echo other");
+
+        assertThat(start("new", "new")).isEqualTo("own\n");
+    }
+
+    private void replaceIn(String script, String text, String replacement) throws IOException {
+        Path file = work.resolve("home/lib").resolve(script);
+        assertThat(file).content().contains(text);
+        Files.writeString(file, Files.readString(file).replace(text, replacement));
+    }
+
+    /** Installs all that creates archives, and a Java that runs {@code dump} for that, on a machine with 4 GiB. */
+    private void installArchiving(String version, String dump) throws IOException {
+        for (String script : List.of("bin/quorate-archive-classes", "lib/train")) {
+            Path file = work.resolve("home").resolve(script);
+            Files.copy(LAUNCHER.resolveSibling(file.getFileName()), file);
+        }
+        for (String program : List.of("quorated", "quorate-archive-classes")) {
+            assertThat(work.resolve("home/bin").resolve(program).toFile().setExecutable(true))
+                    .isTrue();
+        }
+        for (String file : List.of("home/lib/a.jar", "home/lib/b.jar", "home/lib/quorated.classes", "dumps")) {
+            Files.createFile(work.resolve(file));
+        }
+        standIn("nice", "export NICE=$2; shift 2; exec \"$@\""); // the real one would wait for the other tests
+        Files.writeString(work.resolve("meminfo"), "MemTotal: 4194304 kB\n");
+        replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
+        replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
+        java("new", "JAVA_VERSION=\"" + version + "\"\n", """
+                work='%s'
+                case $* in
+                  *AOTMode=record*) touch training ;;
+                  *-Xshare:dump* | *AOTMode=create*) echo "$NICE" >> "$work/dumps"; echo noise; touch archive; %s ;;
+                  *) for word; do case $word in *.jsa | *.aot) echo "$word" ;; esac; done ;;
+                esac""".formatted(work, dump));
+    }
+
+    /** Lets the launcher wait for the creation, so that a test can check that none was started. */
+    private void installArchivingInForeground(String version, String dump) throws IOException {
+        installArchiving(version, dump);
+        replaceIn("prepare-jvm", "\"$program\" &\n", "\"$program\"\n");
+    }
+
+    /** Starts the server, and returns the option with its archive, or nothing. */
+    private String archiveAfter(String commands) throws IOException, InterruptedException {
+        Program result = startAfter("unset QUORATE_AUTO_ARCHIVE QUORATE_CACHE_DIR XDG_CACHE_HOME; "
+                + "export HOME=$1 PATH=$1/tools:$PATH; cd $1; "
+                + commands);
+        assertThat(result).isEqualTo(new Program(0, result.out(), ""));
+        return result.out().strip();
+    }
+
+    private List<String> dumps() throws IOException {
+        return Files.readAllLines(work.resolve("dumps"));
+    }
+
+    private List<String> createdFiles() throws IOException {
+        try (Stream<Path> files = Files.list(work.resolve("home/lib"))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("quorated") && !name.endsWith(".classes"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void createsOneArchiveInTheBackgroundWithoutThePipesOfTheCommand() throws IOException, InterruptedException {
+        installArchiving("17", "until [ -e \"$work/go\" ] || [ ! -d \"$work\" ]; do sleep 0.05; done");
+        String fourStarts = "for i in 1 2 3 4; do sh home/bin/quorated 7>&1 63>&1 & done 2>&1 | cat";
+
+        assertThat(archiveAfter(fourStarts)).isEmpty();
+        Files.createFile(work.resolve("go"));
+        Conditions.await(
+                "the archive alone", () -> String.join(" ", createdFiles()).matches("quorated-17-\\d+\\.jsa"));
+
+        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=" + work + "/home/lib/quorated-17-");
+        assertThat(dumps()).containsExactly("19");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo more >> home/lib/b.jar",
+                "touch -t 200101010000 home/lib/a.jar",
+                "echo 1 > home/lib/checksum",
+                "mkdir home/lib/ext; touch home/lib/ext/c.jar",
+                "mkdir new/lib; touch new/lib/modules",
+                "mv home moved; ln -s moved home",
+                "touch -t 200101010000 home/lib/*.aot; chmod g+w home/lib/*.aot"
+            })
+    void replacesAnArchiveAfterAChange(String change) throws IOException, InterruptedException {
+        installArchivingInForeground("25", ":");
+        archiveAfter(":");
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+
+        assertThat(archiveAfter(change)).isEmpty();
+
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+        assertThat(dumps()).hasSize(2);
+    }
+
+    @Test
+    void keepsThreeArchives() throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        archiveAfter("for i in 1 2 3 4; do touch -t 200${i}01010000 home/lib/quorated-17-$i.jsa; done");
+
+        assertThat(createdFiles())
+                .filteredOn(name -> name.endsWith(".jsa"))
+                .hasSize(3)
+                .contains("quorated-17-3.jsa", "quorated-17-4.jsa");
+    }
+
+    @Test
+    void repeatsAFailedCreationOnlyOnAnotherDay() throws IOException, InterruptedException {
+        installArchivingInForeground("17", "exit 1");
+        standIn("date", "cat " + work + "/day");
+
+        for (String day : List.of("1", "1", "2", "2")) {
+            assertThat(archiveAfter("echo " + day + " > day")).isEmpty();
+        }
+
+        assertThat(dumps()).hasSize(2);
+        assertThat(createdFiles()).singleElement().asString().endsWith(".tried-2");
+    }
+
+    @Test
+    void takesOverFromACreationThatWasKilled() throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        archiveAfter("mkdir home/lib/quorated.work");
+        assertThat(dumps()).isEmpty();
+
+        archiveAfter("touch -t 200101010000 home/lib/quorated.work");
+
+        assertThat(createdFiles()).singleElement().asString().endsWith(".jsa");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "export QUORATE_AUTO_ARCHIVE=false",
+                "export QUORATE_JAVA_OPTS=-Xshare:off",
+                "echo MemTotal: 500000 kB > meminfo",
+                "rm home/lib/quorated.classes"
+            })
+    void createsNoArchive(String commands) throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+
+        assertThat(archiveAfter(commands)).isEmpty();
+
+        assertThat(createdFiles()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "17.0.9, '', -XX:SharedArchiveFile=quorated.jsa",
-        "25, '', -XX:AOTCache=quorated.aot",
-        "25, -Xshare:off, -XX:SharedArchiveFile=quorated.jsa",
-        "25, -XX:+AutoCreateSharedArchive, -XX:SharedArchiveFile=quorated.jsa",
-        "25, -XX:AOTCacheOutput=own, ''"
+        ":, .cache/quorate",
+        "export XDG_CACHE_HOME=$1/x, x/quorate",
+        "export XDG_CACHE_HOME=$1/x QUORATE_CACHE_DIR=$1/q, q",
+        "unset HOME, ''",
+        "mkdir -p -m 777 open; export QUORATE_CACHE_DIR=$1/open, ''",
+        "mkdir -p -m 770 open; export QUORATE_CACHE_DIR=$1/open/below, ''"
     })
-    void usesTheAotCacheUnlessTheJvmWouldRefuseIt(String version, String options, String archive)
-            throws IOException, InterruptedException {
-        java("new", "JAVA_VERSION=\"" + version + "\"\n", "for word; do echo \"$word\"; done");
+    void usesAPrivateCacheWithoutWriteAccess(String commands, String folder) throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        replaceIn("prepare-jvm", "[ ! -w \"$folder\" ]", "true"); // permissions do not stop root
+        archiveAfter(commands);
 
-        assertThat(startAfter("export QUORATE_JAVA_OPTS=" + options)
-                        .out()
-                        .lines()
-                        .filter(word -> word.contains("/lib/quorated."))
-                        .map(word -> word.replaceAll("=.*/", "="))
-                        .collect(Collectors.joining()))
-                .isEqualTo(archive);
+        assertThat(archiveAfter(commands).replaceAll(".*=|/quorated-.*", ""))
+                .isEqualTo(folder.isEmpty() ? "" : work + "/" + folder);
+        assertThat(dumps()).hasSize(folder.isEmpty() ? 0 : 1);
+        assertThat(createdFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xshare:off", "-XX:+AutoCreateSharedArchive", "-XX:AOTCacheOutput=own"})
+    void omitsTheAotCacheIfTheJvmWouldRefuseIt(String options) throws IOException, InterruptedException {
+        installArchivingInForeground("25", ":");
+        archiveAfter(":");
+
+        assertThat(archiveAfter("export QUORATE_JAVA_OPTS=" + options)).isEmpty();
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+    }
+
+    private void standIn(String name, String script) throws IOException {
+        Path program = Files.createDirectories(work.resolve("tools")).resolve(name);
+        Files.writeString(program, "#!/bin/sh\n" + script + "\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void startsWithTheProgramsOfMacOs() throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$LC_ALL <$LD_LIBRARY_PATH> $*\"");
+        standIn("uname", "echo Darwin");
+        standIn("sysctl", "[ \"$*\" = '-n hw.memsize' ] && echo 629145600");
+        standIn("java", "touch " + work + "/dialog");
+        standIn("java_home", "echo " + work + "/new");
+        replaceIn("find-java", "/usr/bin/java", work + "/tools/java");
+        replaceIn("find-java", "/usr/libexec/", work + "/tools/");
+        replaceIn("find-java", "/proc/", "/no-proc/");
+        replaceIn("prepare-jvm", "/proc/", "/no-proc/");
+
+        Program result = startAfter("unset JAVA_HOME LD_LIBRARY_PATH; PATH=$1/tools:$PATH");
+
+        assertThat(result.err()).isEmpty();
+        assertThat(result.out()).startsWith("en_US.UTF-8 <> ").contains(" -Xmx180m ", " -Dquorate.rocksdb.library= ");
+        assertThat(work.resolve("dialog")).doesNotExist();
     }
 
     @Test
