@@ -125,7 +125,7 @@ public final class BackupSchedule implements AutoCloseable {
                 Metrics.exponentialBuckets(0.1, 2, 15));
         metrics.gauge(
                 "quorate_backup_last_success_timestamp_seconds",
-                "The unix time of the last backup that this member has written. 0 if it has written none.",
+                "The unix time of the last backup that this member has written or, as the leader, found. 0 if none.",
                 () -> lastSuccessMillis / 1e3);
         metrics.gauge(
                 "quorate_backup_last_size_bytes", "The size of the last backup that this member has written.", () ->
@@ -204,6 +204,8 @@ public final class BackupSchedule implements AutoCloseable {
                 last = Math.max(last, status.lastMillis());
             }
         }
+        // After a restart of all members, none has written a backup, and the next one may be hours away.
+        lastSuccessMillis = Math.max(lastSuccessMillis, last);
         // A clock that was reset to 1970 must not take "no backup" for a recent one.
         return last == 0 ? 0 : config.interval().toNanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, now - last));
     }

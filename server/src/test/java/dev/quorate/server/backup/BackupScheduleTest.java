@@ -172,6 +172,26 @@ class BackupScheduleTest {
     }
 
     @Test
+    void theLeaderReportsABackupThatItHasNotWrittenSinceItsStart() {
+        String metric = "quorate_backup_last_success_timestamp_seconds";
+        leader = true;
+        pass(Duration.ZERO);
+        double written = metrics.value(metric);
+        assertThat(written).isPositive();
+
+        create();
+        pass(Duration.ZERO);
+        assertThat(metrics.value(metric)).as("from its directory").isEqualTo(written);
+
+        create();
+        peers.put(2L, new BackupSchedule.Status(now.toEpochMilli(), false));
+        double ofPeer = now.toEpochMilli() / 1e3;
+        pass(Duration.ZERO);
+        assertThat(metrics.value(metric)).as("from another member").isEqualTo(ofPeer);
+        assertThat(files()).hasSize(1);
+    }
+
+    @Test
     void onlyTheOwnerCanReadABackup() throws IOException {
         leader = true;
         pass(Duration.ZERO);
