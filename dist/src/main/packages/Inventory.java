@@ -74,6 +74,9 @@ final class Inventory {
         for (Element licenses : children(component, "licenses")) {
             children(licenses, "expression").forEach(expression -> names.add(expression.getTextContent()));
             for (Element license : children(licenses, "license")) {
+                if (name.startsWith("org.jline:")) {
+                    correct(license, "BSD-4-Clause", "BSD-3-Clause"); // the plugin misreads "The BSD License"
+                }
                 String id = text(license, "id");
                 names.add(id.isEmpty() ? (text(license, "name") + " " + text(license, "url")).strip() : id);
                 for (Element text : children(license, "text")) {
@@ -87,6 +90,13 @@ final class Inventory {
             throw new IOException(name + " names no license");
         }
         return name + "  " + String.join(", ", names);
+    }
+
+    private static void correct(Element license, String wrong, String right) {
+        if (text(license, "id").equals(wrong)) {
+            license.setTextContent("");
+            add(license, "id").setTextContent(right);
+        }
     }
 
     private static void copyLicenseFiles(Path jar, Path folder) throws IOException {
