@@ -86,6 +86,40 @@ test('keys', async (t) => {
     }
   });
 
+  await t.test('plain text is saved as it is typed, and escapes only on request', async () => {
+    const text = 'C:\\build\\x64\\new 👩‍💻\n';
+    await open();
+    await button('New key').click();
+    await page.keyboard.insertText('plain\\x64');
+    await editor.fill(text);
+    await button('Save').click();
+    await see('👩‍💻', '.value');
+    assert.equal((await stored('plain\\x64'))?.value, base64(text));
+    await button('Edit').click();
+    assert.equal(await editor.inputValue(), text);
+    await page.getByLabel('Escapes').check();
+    await editor.fill('\\xff');
+    await button('Save').click();
+    await holds('plain\\x64', bytes('\xff'));
+  });
+
+  await t.test('a save whose answer was lost can be repeated', async () => {
+    await member.put('twice', 'old');
+    await open({ key: 'twice' });
+    await button('Edit').click();
+    await editor.fill('new');
+    await page.route('**/v3/kv/txn', async (route) => {
+      await member.call('/v3/kv/txn', route.request().postDataJSON());
+      await route.abort();
+    });
+    await button('Save').click();
+    await see('may have been saved', 'form');
+    await page.unroute('**/v3/kv/txn');
+    await editor.press('Control+Enter');
+    await see('new', '.value');
+    assert.equal((await stored('twice')).version, '2');
+  });
+
   await t.test('a conflict loses neither value', async () => {
     await member.put('conflict', 'first');
     await open({ key: 'conflict' });
@@ -150,6 +184,23 @@ test('keys', async (t) => {
     await button('Delete 1 key').click();
     await see('This key has been deleted');
     assert.equal(await stored('gone0'), undefined);
+  });
+
+  await t.test('offers no deletion of the previous folder while the next one loads', async () => {
+    await putAll(['slow/keep', 'slow/tmp/a']);
+    await open({ prefix: 'slow/' });
+    await see('2 keys', '.browser');
+    const offered = await page.evaluate(() => {
+      document.querySelector('.tree a.folder').click();
+      return document.querySelector('.browser').textContent;
+    });
+    assert.doesNotMatch(offered, /Delete all/);
+  });
+
+  await t.test('pages past a very long key', async () => {
+    await putAll(['long/a', 'long/b', 'long/c', `long/d${'x'.repeat(200_000)}`, 'long/e']);
+    await open({ prefix: 'long/' });
+    await row('e').waitFor();
   });
 
   await t.test('reads one page of a large store, and skips over folders', async () => {

@@ -6,7 +6,8 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 // Over one character for each byte: well-formed UTF-8 beyond ASCII (RFC 3629), or else one such byte.
 const NOT_ASCII =
   /([\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf]{2})|[\x80-\xff]/g;
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+// A joiner within an emoji has a visible effect.
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}](?<!\p{ExtPict}(?:\ufe0f|\p{EMod})?\u200d(?=\p{ExtPict}))/gu;
 
 /** @param {Uint8Array} bytes */
 const toBinary = (bytes) => Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");

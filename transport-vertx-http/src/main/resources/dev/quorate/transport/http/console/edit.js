@@ -14,6 +14,9 @@ addEventListener("beforeunload", (event) => {
   if ([...editors.values()].some((form) => form.dataset.changed)) event.preventDefault();
 });
 
+/** Returns whether a write that has failed may still take effect. @param {unknown} error */
+const isUncertain = (error) => /does not answer|timed out|deadline exceeded|leader changed|server stopped|status 50[24]/.test(String(error));
+
 /** @param {bigint} count */
 export const keysText = (count) => `${count.toLocaleString("en")} ${count === 1n ? "key" : "keys"}`;
 
@@ -27,11 +30,17 @@ export function openEditor(original, prefix = "") {
   const text = display(fromBase64(original?.value), true);
   // A text area knows only LF. If every line ends with CR LF, saving restores that; other CRs are escapes.
   const crlf = text.includes("\n") && !/(?<!\\x0d)\n/.test(text);
-  const name = h("input", { class: "mono", required: true, spellcheck: "false", value: prefix });
+  const lines = crlf ? text.replaceAll("\\x0d\n", "\n") : text;
+  // Escapes are on only where the bytes need them. Otherwise they would change pasted text such as build\x64.
+  const escapes = h("input", { type: "checkbox", checked: [prefix, lines].some((part) => /\\x(?!5c)[0-9a-f]{2}/.test(part)) });
+  const shown = (/** @type {string} */ part) => (escapes.checked ? part : part.replaceAll("\\x5c", "\\"));
+  const bytesOf = (/** @type {string} */ part) => (escapes.checked ? parse(part) : new TextEncoder().encode(part));
+  const name = h("input", { class: "mono", required: true, spellcheck: "false", value: shown(prefix) });
   const area = h("textarea", { rows: 12, spellcheck: "false", "aria-label": "Value" });
-  area.value = crlf ? text.replaceAll("\\x0d\n", "\n") : text;
+  area.value = shown(lines);
   const outcome = h("div");
   let saving = false;
+  let unsure = false;
 
   /** @param {Uint8Array} [key] */
   function close(key) {
@@ -43,11 +52,12 @@ export function openEditor(original, prefix = "") {
   async function save(expected) {
     if (saving) return;
     saving = area.readOnly = true;
-    const key = original ? fromBase64(id) : parse(name.value);
-    const value = parse(crlf ? area.value.replaceAll("\n", "\r\n") : area.value);
+    const key = original ? fromBase64(id) : bytesOf(name.value);
+    const value = bytesOf(crlf ? area.value.replaceAll("\n", "\r\n") : area.value);
     try {
       const { saved, current } = await swap(toBase64(key), value, expected);
-      if (saved) return close(key);
+      // An equal value may be that of an earlier attempt, whose answer was lost.
+      if (saved || (unsure && current && (current.value ?? "") === toBase64(value))) return close(key);
       const change = current ? `changed this key at revision ${current.mod_revision}` : "deleted this key";
       fill(
         outcome,
@@ -56,7 +66,8 @@ export function openEditor(original, prefix = "") {
         h("p", {}, button(current ? "Overwrite" : "Create it again, without a lease", () => save(current), { class: "danger" })),
       );
     } catch (error) {
-      fill(outcome, problem(error));
+      unsure ||= isUncertain(error);
+      fill(outcome, problem(error), isUncertain(error) && h("p", {}, "The value may have been saved. It is safe to save again."));
     } finally {
       saving = area.readOnly = false;
     }
@@ -67,11 +78,12 @@ export function openEditor(original, prefix = "") {
     {},
     !original && h("label", {}, "Key", name),
     area,
-    h("p", { class: "muted" }, "\\xff stands for one byte, and \\x5c for a backslash before an x. ", crlf && "Lines end with CR LF. ", "Ctrl+Enter saves."),
+    h("label", { class: "actions" }, escapes, "Escapes: \\xff stands for one byte, and \\x5c for a backslash"),
+    h("p", { class: "muted" }, `Lines end with ${crlf ? "CR LF" : "LF"}. Ctrl+Enter saves.`),
     h("div", { class: "actions" }, h("button", { class: "primary" }, "Save"), button("Cancel", () => close())),
     outcome,
   );
-  name.oninput = () => fill(outcome); // a conflict was that of the previous name
+  name.oninput = escapes.oninput = () => fill(outcome); // a conflict was that of the previous name
   form.oninput = () => (form.dataset.changed = "true");
   form.onkeydown = (event) => void (event.key === "Enter" && (event.ctrlKey || event.metaKey) && form.requestSubmit());
   form.onsubmit = (event) => {
@@ -101,7 +113,8 @@ export async function askToDelete(range, name, signal) {
     const confirm = button(`Delete ${keysText(count)}`, () => {
       confirm.remove();
       cancel.focus();
-      remove().then((removed) => (removed ? dialog.close() : ask(true))).catch(fail);
+      remove().then((removed) => (removed ? dialog.close() : ask(true).catch(fail)), (error) =>
+        fill(body, problem(error), isUncertain(error) && h("p", {}, "The keys may have been deleted.")));
     }, { class: "danger", disabled: !count });
     fill(
       body,

@@ -151,6 +151,7 @@ export function show(root, signal, parameters) {
     drawTree(path());
     fill(failure);
     footer.firstElementChild?.replaceChildren("Loading…");
+    footer.querySelector(".delete")?.remove(); // it has the range of the previous prefix
     footer.ariaBusy = "true";
     /** @param {string[]} to */
     const turn = (to) => () => footer.ariaBusy || list(to);
@@ -176,7 +177,7 @@ export function show(root, signal, parameters) {
         h("span", { class: "muted", role: "status" }, starts.length ? `Page ${starts.length + 1}` : keysText(count), within && " in your range"),
         paged && button("Previous", turn(starts.slice(0, -1)), { disabled: !starts.length }),
         paged && button("Next", turn([...starts, next ?? ""]), { disabled: !next }),
-        count > 0n && prefix.length > 0 && button("Delete all…", () => askToDelete(all, display(prefix), signal)),
+        count > 0n && prefix.length > 0 && button("Delete all…", () => askToDelete(all, display(prefix), signal), { class: "delete" }),
       );
       return revision;
     }

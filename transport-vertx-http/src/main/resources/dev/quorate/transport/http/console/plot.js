@@ -30,7 +30,7 @@ export function plot(parent, title, names, signal) {
     legend: { show: false },
     cursor: { show: false },
     scales: {
-      x: { range: (_, min, max) => [Math.min(min, max - 60), max] },
+      x: { range: (_, min, max) => (max ? [Math.min(min, max - 60), max] : [Date.now() / 1000 - 60, Date.now() / 1000]) },
       y: { range: (_, min, max) => [0, 1.1 * (max || 1)] },
     },
     axes: [

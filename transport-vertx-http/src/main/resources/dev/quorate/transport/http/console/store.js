@@ -63,7 +63,7 @@ export async function readPage(prefix, range, signal) {
       counted++;
       budget--;
     }
-    page.next = last && response.more ? toBase64(last.folder ? prefixEnd(last.key) : Uint8Array.of(...last.key, 0)) : undefined;
+    page.next = last && response.more ? toBase64(last.folder ? prefixEnd(last.key) : Uint8Array.from([...last.key, 0])) : undefined;
     limit = last?.folder ? 1 : limit * 2;
   }
   return page;
