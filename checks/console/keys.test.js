@@ -103,7 +103,8 @@ test('keys', async (t) => {
     await holds('plain\\x64', bytes('\xff'));
   });
 
-  await t.test('a save whose answer was lost can be repeated', async () => {
+  await t.test('a save whose answer was lost can be repeated, and is shown without a watch', async () => {
+    await page.route('**/v3/watch', (route) => route.continue({ postData: { create_request: { key: base64('silent') } } }));
     await member.put('twice', 'old');
     await open({ key: 'twice' });
     await button('Edit').click();
@@ -118,6 +119,7 @@ test('keys', async (t) => {
     await editor.press('Control+Enter');
     await see('new', '.value');
     assert.equal((await stored('twice')).version, '2');
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
   });
 
   await t.test('a conflict loses neither value', async () => {

@@ -63,6 +63,7 @@ export function showKey(root, bytes, signal) {
   let exists = false;
   let length = HISTORY_STEP;
   let drawings = 0;
+  let following = new AbortController();
 
   function edit() {
     openEditor(stored);
@@ -103,7 +104,8 @@ export function showKey(root, bytes, signal) {
     }
   }
 
-  async function read() {
+  /** @param {AbortSignal} signal */
+  async function read(signal) {
     const { stored: current, revision } = await readKey(key, signal);
     await afterClick();
     signal.throwIfAborted();
@@ -116,11 +118,19 @@ export function showKey(root, bytes, signal) {
     return revision;
   }
 
+  function followAnew() {
+    following.abort();
+    following = new AbortController();
+    const current = AbortSignal.any([signal, following.signal]);
+    follow({ key }, current, () => read(current), (error) => fill(failure, problem(error)));
+  }
+
   body.addEventListener("done", () => {
+    followAnew(); // the watch may be pausing, and the old value would look like a lost save
     draw();
     tools.querySelector("button")?.focus();
   });
   fill(body, editors.get(key));
   fill(root, h("h2", { class: "name" }, display(bytes)), failure, facts, tools, body, history);
-  follow({ key }, signal, read, (error) => fill(failure, problem(error)));
+  followAnew();
 }
