@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Consensus.DropReason;
@@ -241,7 +242,8 @@ final class RaftNodeTest {
 
         log.resume();
 
-        machine.awaitApplied(3);
+        // The node frees the bytes only after the state machine has returned.
+        Conditions.await("the applied index", () -> node.status().appliedIndex() >= 3);
         node.propose(Bytes.utf8("z"), unexpected -> failures.add(new AssertionError(unexpected)));
         machine.awaitApplied(4);
         assertThat(failures).isEmpty();
