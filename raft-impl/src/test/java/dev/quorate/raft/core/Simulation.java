@@ -7,6 +7,7 @@ import dev.quorate.raft.spi.ConfChangeSingle;
 import dev.quorate.raft.spi.ConfChangeV2;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.util.ArrayList;
@@ -237,9 +238,17 @@ public final class Simulation {
             if (ready.snapshot() != null) {
                 node.snapshotHandedOut(ready.snapshot().index());
             }
+            // Vote requests wait for the write of their term, as in the driver of a real node. Otherwise a leader
+            // could lose its term in a crash, and be elected in the same term again.
+            List<Message> voteRequests = new ArrayList<>();
             for (Message message : ready.messages()) {
-                if (message.to() == Message.LOG_STORAGE) {
-                    node.appendWork().add(message);
+                if (message.type() == MessageType.VOTE) {
+                    voteRequests.add(message);
+                } else if (message.to() == Message.LOG_STORAGE) {
+                    List<Message> responses = new ArrayList<>(message.responses());
+                    responses.addAll(voteRequests);
+                    node.appendWork()
+                            .add(message.toBuilder().responses(responses).build());
                 } else if (message.to() == Message.STATE_MACHINE) {
                     node.applyWork().add(message);
                 } else {
