@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,11 +83,13 @@ class DiskFailureIT {
     }
 
     private static void put(ManagedChannel channel, int number, int bytes) {
+        byte[] value = new byte[bytes];
+        new Random(number).nextBytes(value); // compressed zeros would stay below the limit
         Rpc.call(
                 channel,
                 PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k" + number))
-                        .setValue(ByteString.copyFrom(new byte[bytes]))
+                        .setValue(ByteString.copyFrom(value))
                         .build());
     }
 
