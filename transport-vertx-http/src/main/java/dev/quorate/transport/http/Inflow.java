@@ -120,7 +120,6 @@ final class Inflow extends ChannelDuplexHandler {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        context.fireChannelReadComplete();
         context.read(); // also while Vert.x does not read; the relay waits for the acknowledgement
     }
 
@@ -129,17 +128,13 @@ final class Inflow extends ChannelDuplexHandler {
     public void read(ChannelHandlerContext context) {
         context.read();
         if (!backlog.isEmpty() || decoderBytes > 0) {
-            context.executor().execute(() -> {
-                if (feed(context) > 0) {
-                    context.fireChannelReadComplete();
-                }
-            });
+            context.executor().execute(() -> feed(context));
         }
     }
 
-    private long feed(ChannelHandlerContext context) {
+    private void feed(ChannelHandlerContext context) {
         if (feeding) {
-            return 0;
+            return;
         }
         observeDecoder(context);
         feeding = true;
@@ -155,6 +150,7 @@ final class Inflow extends ChannelDuplexHandler {
             }
             headBytes += observing ? slice.readableBytes() : 0;
             context.fireChannelRead(slice);
+            context.fireChannelReadComplete(); // Vert.x stops reading only at the end of a read
         }
         feeding = false;
         long inDecoder = (long) HEAD_COPIES * headBytes + (long) HEADER_BYTES * headLines + longHeadBytes;
@@ -162,7 +158,6 @@ final class Inflow extends ChannelDuplexHandler {
             abort();
         }
         acknowledge.accept(bytes);
-        return bytes;
     }
 
     private boolean countLine(byte next) {

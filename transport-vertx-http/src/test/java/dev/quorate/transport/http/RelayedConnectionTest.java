@@ -222,12 +222,24 @@ class RelayedConnectionTest {
         Channel channel = connect();
         send(channel, "GET /test HTTP/1.1\r\nHost: x\r\n\r\n".repeat(2000));
         HttpRequest first = await(received);
-        until(() -> requests.usedBytes() > 50_000);
+        until(() -> openCalls.get() == 1); // the first read counts as a second call until it has ended
+        assertThat(requests.usedBytes()).isGreaterThan(50_000);
 
         channel.close();
 
         await(first.disconnected());
         until(() -> requests.usedBytes() == 0 && openCalls.get() == 0);
+    }
+
+    @Test
+    void answersPipelinedRequestsThatHaveWaited() {
+        send(connect(), "PUT /collect HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\na".repeat(1000));
+        until(() -> collected.get() == 1 && openCalls.get() == 1);
+        assertThat(requests.usedBytes()).isGreaterThan(50_000);
+
+        reply.complete(Page.ok("text/plain", "end"));
+
+        until(() -> collected.get() == 1000 && requests.usedBytes() == 0 && openCalls.get() == 0);
     }
 
     @Test
