@@ -207,14 +207,16 @@ final class PeerNetwork {
         if (closed) {
             return Future.failedFuture("the peer transport is closed");
         }
-        return client.request(new RequestOptions()
+        RequestOptions options = new RequestOptions()
                 .setMethod(method)
                 .setServer(server)
                 .setHost(url.isUnix() ? "localhost" : url.host())
                 .setPort(url.isUnix() ? 0 : url.port())
                 .setSsl(url.tls())
                 .setConnectTimeout(dialTimeoutMillis)
-                .setURI(path));
+                .setURI(path);
+        // A failure also fails the response. Without this handler, Vert.x logs it as an error.
+        return client.request(options).map(request -> request.exceptionHandler(failure -> {}));
     }
 
     /** Resolves the host with the JDK, which may block. Vert.x would start its DNS client, even for an IP address. */

@@ -121,7 +121,7 @@ final class StreamReader {
                         secondConnect = null;
                         first.handle(attempt);
                     } else if (attempt.succeeded()) {
-                        attempt.result().exceptionHandler(reset -> {}).reset(); // returns it to the pool
+                        attempt.result().reset(); // returns it to the pool
                     }
                 });
     }

@@ -10,9 +10,14 @@ import dev.quorate.raft.spi.contract.KeepAliveTimers;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -41,5 +46,30 @@ class PeerNetworkTest {
         } finally {
             network.close();
         }
+    }
+
+    @Test
+    void logsNothingWhenARequestIsResetBeforeItsEnd() throws Exception {
+        Logger vertx = Logger.getLogger("io.vertx"); // used because SLF4J has no provider here
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(log, new SimpleFormatter());
+        vertx.addHandler(handler);
+        PeerNetwork network = new PeerNetwork(
+                null, TimeUnit.SECONDS.toNanos(20), PeerSockets.DEFAULTS, failure -> {}, InetAddress::getAllByName);
+        try (ServerSocket member = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            PeerUrl url = PeerUrl.of("http://127.0.0.1:" + member.getLocalPort());
+            Promise<Void> reset = Promise.promise();
+
+            network.execute(() -> network.request(network.requests(), url, HttpMethod.GET, "/")
+                    .compose(HttpClientRequest::reset)
+                    .onComplete(reset));
+
+            reset.future().toCompletionStage().toCompletableFuture().get();
+        } finally {
+            network.close();
+            vertx.removeHandler(handler);
+            handler.close();
+        }
+        assertThat(log.toString(StandardCharsets.UTF_8)).doesNotContain("reset");
     }
 }
