@@ -98,6 +98,7 @@ final class FakeMember implements AutoCloseable, Health {
         address = new InetSocketAddress(url.getHost(), url.getPort());
         channel = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
+                .disableRetry() // would sometimes end a request in a frame of its own, which only gRPC serves
                 .intercept(new Routing())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .flowControlWindow(1 << 16)
