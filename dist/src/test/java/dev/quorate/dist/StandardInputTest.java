@@ -88,6 +88,15 @@ class StandardInputTest {
     }
 
     @Test
+    void doesNotStoreTheRestOfAScriptAsAValue() {
+        Program shell = ctl.run("shell", "put x 1\nput x\nput y 2\n");
+
+        assertThat(shell.exitCode()).isEqualTo(1);
+        assertThat(shell.err()).contains("the value is missing");
+        assertThat(ctl.run("get x z", "").out()).isEqualTo("x\n1\ny\n2\n");
+    }
+
+    @Test
     void refusesATransactionThatIsCutShort() {
         assertThat(ctl.run("txn", "\nput a 1\n\n ")).isEqualTo(new Program(3, "", "Error: EOF\n"));
         assertThat(ctl.run("txn", "\r\nput a 2\r\n\r\n\r\n").exitCode()).isZero();

@@ -10,7 +10,9 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.line.Program;
 import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.text.Words;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,13 +59,32 @@ public final class ShellCommand {
             new TerminalShell(commands, globalFlags, console).run(line -> runLine(program, line, console));
             return;
         }
+        Console script = inScript(console);
         int failed = 0;
         for (String line = console.readLine(); line != null; line = console.readLine()) {
-            failed += runLine(program, line, console) == 0 ? 0 : 1;
+            failed += runLine(program, line, script) == 0 ? 0 : 1;
         }
         if (failed > 0) {
             throw new ExitException(ExitException.FAILED, failed + " commands failed");
         }
+    }
+
+    /** Returns a console on which a command can read further lines, but not take all of them as its value. */
+    private static Console inScript(Console console) {
+        InputStream lines = new FilterInputStream(console.in()) {
+            @Override
+            public byte[] readAllBytes() {
+                throw ExitException.badArguments("the value is missing; standard input holds the commands");
+            }
+        };
+        return new Console(
+                lines,
+                console.out(),
+                console.err(),
+                console.environment(),
+                console.timer(),
+                console.user(),
+                console.resources());
     }
 
     private static int runLine(Program program, String line, Console console) {
