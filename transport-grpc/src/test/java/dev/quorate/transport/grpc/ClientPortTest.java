@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -329,7 +330,11 @@ class ClientPortTest {
     void servesARequestBeforeTheClientHalfClosesTheCall() {
         member.answer("Kv.put", new PutResponse(HEADER, null));
         CompletableFuture<Status> closed = new CompletableFuture<>();
-        ClientCall<byte[], byte[]> call = member.channel().newCall(PUT_METHOD, CallOptions.DEFAULT);
+        // As a unary call, the client would keep the message until the half-close.
+        ClientCall<byte[], byte[]> call = member.channel()
+                .newCall(
+                        FakeMember.method(PUT_METHOD.getFullMethodName(), MethodDescriptor.MethodType.CLIENT_STREAMING),
+                        CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
