@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -537,8 +538,14 @@ public abstract class PeerTransportContract {
         Member a = member(A);
         Member b = member(B);
         connect(a, b);
+        // A transfer that breaks before its message is read may never reach the receiver.
+        IntConsumer awaitStart =
+                count -> await("start of the transfer", () -> b.recorder().startedSnapshots() == count);
         List<TestState> states = List.of(
-                TestState.failing(3_000_000), TestState.truncated(3_000_000), TestState.of(10), TestState.of(20));
+                TestState.failing(3_000_000, () -> awaitStart.accept(1)),
+                TestState.truncated(3_000_000, () -> awaitStart.accept(2)),
+                TestState.of(10),
+                TestState.of(20));
 
         a.transport().sendSnapshot(snapshot(a, b), states.get(0));
         await(

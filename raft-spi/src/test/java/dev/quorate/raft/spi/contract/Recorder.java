@@ -22,6 +22,7 @@ public final class Recorder implements PeerTransport.Receiver {
     private final List<Boolean> sent = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private @Nullable RuntimeException failure;
+    private int startedSnapshots;
     private int failedSnapshots;
     private int removed;
     private volatile boolean stalled;
@@ -47,6 +48,9 @@ public final class Recorder implements PeerTransport.Receiver {
     public void receiveSnapshot(Message message, InputStream content) throws IOException {
         if (rejectSnapshots) {
             throw new IOException("the disk is full");
+        }
+        synchronized (this) {
+            startedSnapshots++;
         }
         byte[] bytes;
         try {
@@ -138,6 +142,10 @@ public final class Recorder implements PeerTransport.Receiver {
 
     synchronized List<Throwable> failures() {
         return List.copyOf(failures);
+    }
+
+    synchronized int startedSnapshots() {
+        return startedSnapshots;
     }
 
     synchronized int failedSnapshots() {

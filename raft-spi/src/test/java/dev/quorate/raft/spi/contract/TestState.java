@@ -14,29 +14,37 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class TestState implements PeerTransport.SnapshotState {
     private final byte[] content;
     private final long length;
-    private final boolean failing;
+    private final End end;
     private final AtomicInteger closes = new AtomicInteger();
 
-    private TestState(byte[] content, long length, boolean failing) {
+    /** Runs when the content has been read. */
+    private interface End {
+        void reach() throws IOException;
+    }
+
+    private TestState(byte[] content, long length, End end) {
         this.content = content;
         this.length = length;
-        this.failing = failing;
+        this.end = end;
     }
 
     static TestState of(int length) {
         byte[] content = new byte[length];
         new Random(length).nextBytes(content);
-        return new TestState(content, length, false);
+        return new TestState(content, length, () -> {});
     }
 
     /** Returns content whose end cannot be read. */
-    static TestState failing(int length) {
-        return new TestState(of(length).content, length, true);
+    static TestState failing(int length, Runnable beforeEnd) {
+        return new TestState(of(length).content, length, () -> {
+            beforeEnd.run();
+            throw new IOException("disk failure");
+        });
     }
 
     /** Returns content that is shorter than {@link #length}. */
-    static TestState truncated(int length) {
-        return new TestState(of(length).content, length + 1L, false);
+    static TestState truncated(int length, Runnable beforeEnd) {
+        return new TestState(of(length).content, length + 1L, beforeEnd::run);
     }
 
     Bytes content() {
@@ -54,24 +62,22 @@ final class TestState implements PeerTransport.SnapshotState {
 
     @Override
     public InputStream open() {
-        InputStream stream = new ByteArrayInputStream(content);
-        return failing ? new SequenceInputStream(stream, new FailingStream()) : stream;
+        return new SequenceInputStream(new ByteArrayInputStream(content), new InputStream() {
+            @Override
+            public int read() throws IOException {
+                end.reach();
+                return -1;
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                return read();
+            }
+        });
     }
 
     @Override
     public void close() {
         closes.incrementAndGet();
-    }
-
-    private static final class FailingStream extends InputStream {
-        @Override
-        public int read() throws IOException {
-            throw new IOException("disk failure");
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            throw new IOException("disk failure");
-        }
     }
 }
