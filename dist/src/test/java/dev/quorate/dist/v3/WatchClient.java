@@ -159,7 +159,8 @@ final class WatchClient {
         replies.clear();
         events.forEach((id, responses) -> {
             text.append("watch ").append(id).append('\n');
-            responses.forEach(response -> text.append(splitMayDiffer ? eventsOnly(response) : text(response)));
+            responses.forEach(response ->
+                    text.append(splitMayDiffer ? eventsOnly(response) : behind ? text(response) : unjoined(response)));
         });
         events.clear();
         return text + endText();
@@ -241,6 +242,27 @@ final class WatchClient {
 
     private static String text(WatchResponse response) {
         return "- " + ResponseFormat.text(ResponseFormat.withoutIds(response));
+    }
+
+    /**
+     * Formats a response with new events as one response for each revision, as etcd sends them. Quorate joins them when
+     * its threads fall behind the writes. The header of the response belongs to the last revision.
+     */
+    private static String unjoined(WatchResponse response) {
+        StringBuilder text = new StringBuilder();
+        WatchResponse.Builder part = response.toBuilder().clearEvents();
+        for (Event event : response.getEventsList()) {
+            if (part.getEventsCount() > 0) {
+                long revision = part.getEvents(0).getKv().getModRevision();
+                if (event.getKv().getModRevision() != revision) {
+                    part.getHeaderBuilder().setRevision(revision);
+                    text.append(text(part.build()));
+                    part.clearEvents();
+                }
+            }
+            part.addEvents(event);
+        }
+        return text + text(part.setHeader(response.getHeader()).build());
     }
 
     /**
