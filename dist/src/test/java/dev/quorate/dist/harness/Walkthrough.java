@@ -10,10 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Runs the steps of a script in one shell, against a server or a cluster, and records the output of each step. */
 public final class Walkthrough {
     private static final int MINUTES_MAX = 4;
+
+    /** Commands that read only the state of the member that they reach, which may lag behind the last write. */
+    private static final Pattern LOCAL_READ = Pattern.compile("lease list|endpoint (hashkv|status)");
 
     private final Path folder;
     private final List<String> steps;
@@ -62,6 +66,9 @@ public final class Walkthrough {
         StringBuilder script = new StringBuilder(resource("prelude.sh"));
         for (int i = 0; i < steps.size(); i++) {
             String file = folder.resolve(String.valueOf(i)).toString();
+            if (endpoints.contains(",") && LOCAL_READ.matcher(steps.get(i)).find()) {
+                script.append("caught_up > /dev/null 2>&1\n");
+            }
             script.append("{ ").append(steps.get(i)).append("\n} > '");
             script.append(file).append(".out' 2> '").append(file).append(".err' < /dev/null; echo $? > '");
             script.append(file).append(".code'\n");

@@ -46,5 +46,5 @@ count() { etcdctl get "$1" --prefix --count-only -w fields | sed -n 's/^"Count" 
 wait_for_keys() { until [ "$(count "$1")" = "$2" ]; do sleep 0.05; done; }
 until_gone() { wait_for_keys "$1" 0; }
 
-# Returns when each member has applied all earlier writes. "lease list" reads only the state of the member that it reaches.
+# Returns when each member has applied all earlier writes.
 caught_up() { for each in ${ETCDCTL_ENDPOINTS//,/ }; do ETCDCTL_ENDPOINTS=$each etcdctl get caught-up; done; }

@@ -216,7 +216,7 @@ etcdctl lease keep-alive --once $lease
 etcdctl lease keep-alive $lease
 etcdctl lease timetolive nonsense
 etcdctl lease grant 1 > short.out; etcdctl put l/short x --lease=$(cut -d' ' -f2 short.out); until_gone l/short; etcdctl lease timetolive $(cut -d' ' -f2 short.out)
-caught_up; for id in $(etcdctl lease list | tail -n +2); do etcdctl lease revoke $id; done; caught_up
+for id in $(etcdctl lease list | tail -n +2); do etcdctl lease revoke $id; done
 etcdctl lease list
 
 # Locks and elections.
