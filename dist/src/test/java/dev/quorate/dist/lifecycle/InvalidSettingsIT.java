@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.dist.harness.Program;
 import dev.quorate.dist.harness.TestPrograms;
+import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,20 +103,35 @@ class InvalidSettingsIT {
                 "ETCD_CONFIG_FILE=/nonexistent.yaml",
             })
     void rejectsWithSameMessageAsRealEtcd(String words) throws IOException, InterruptedException {
-        Program realEtcd = run(TestPrograms.etcdProgramOrSkip("etcd"), words);
-        Program quorate = run(TestPrograms.quorate(), words);
+        List<String> addresses = freeAddresses(words);
+        Program realEtcd = run(TestPrograms.etcdProgramOrSkip("etcd"), addresses, words);
+        Program quorate = run(TestPrograms.quorate(), addresses, words);
         assertThat(problem(quorate)).isEqualTo(problem(realEtcd));
         assertThat(quorate.exitCode()).isEqualTo(realEtcd.exitCode());
         assertThat(Files.exists(work.resolve("quorate"))).isFalse();
     }
 
-    private Program run(Path program, String words) throws IOException, InterruptedException {
+    /** Returns flags that replace the default ports. Real etcd listens before it checks some settings. */
+    private static List<String> freeAddresses(String words) {
+        List<String> flags = new ArrayList<>();
+        if (!words.contains("--listen-peer-")) {
+            flags.add("--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
+        }
+        if (!words.contains("--listen-client-")) {
+            String url = "http://127.0.0.1:" + FreePort.next();
+            flags.addAll(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
+        }
+        return flags;
+    }
+
+    private Program run(Path program, List<String> addresses, String words) throws IOException, InterruptedException {
         String data = "--data-dir=" + work.resolve(program.equals(TestPrograms.quorate()) ? "quorate" : "real");
+        List<String> command = new ArrayList<>(List.of(program.toString(), data));
+        command.addAll(addresses);
         if (words.startsWith("ETCD_")) {
             String[] parts = words.split("=", 2);
-            return Program.run(List.of(program.toString(), data), Map.of(parts[0], parts[1]));
+            return Program.run(command, Map.of(parts[0], parts[1]));
         }
-        List<String> command = new ArrayList<>(List.of(program.toString(), data));
         command.addAll(Arrays.asList(words.split(" ")));
         return Program.run(command);
     }

@@ -208,7 +208,7 @@ class ProcessContractIT {
                 "heartbeat-interval: 100",
                 "election-timeout: 1000",
                 "quota-backend-bytes: 0",
-                "listen-peer-urls: http://localhost:2380",
+                "listen-peer-urls: " + ServerCommand.url(FreePort.next()),
                 "listen-client-urls: " + url,
                 "max-snapshots: 5",
                 "max-wals: 5",
