@@ -166,6 +166,7 @@ class DataDirIT {
         command.environment().put("ETCD_DATA_DIR", data().toString());
         command.environment().put("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:" + port);
         command.environment().put("ETCD_ADVERTISE_CLIENT_URLS", "http://127.0.0.1:" + port);
+        command.environment().put("ETCD_LISTEN_PEER_URLS", "http://127.0.0.1:" + FreePort.next());
         command.environment().put("ETCD_STORAGE", storage);
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
             assertEngine(server, storage);
@@ -184,6 +185,7 @@ class DataDirIT {
                         "data-dir: " + data(),
                         "listen-client-urls: " + url,
                         "advertise-client-urls: " + url,
+                        "listen-peer-urls: http://127.0.0.1:" + FreePort.next(),
                         "storage: " + storage));
         ProcessBuilder command = new ProcessBuilder(OURS, "--config-file", file.toString());
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
