@@ -19,9 +19,11 @@ import dev.quorate.api.waiting.Conditions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,16 +33,21 @@ class MvccConcurrencyTest {
     private static final KeyRange ALL = new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY);
     private static final int KEYS = 8;
     private static final int ROUNDS = 1000;
+    private static final int READERS = 4;
 
     private final StoreFixture fixture = new StoreFixture();
     private final AtomicBoolean done = new AtomicBoolean();
+    private final CountDownLatch firstReads = new CountDownLatch(READERS);
 
     /**
      * Each round puts the same value to all keys, in one revision. Every tenth round deletes them first. The compact
-     * revision follows closely.
+     * revision follows closely. Pauses once until each reader has a result, because the writer can outrun them.
      */
-    private void write() {
+    private void write() throws InterruptedException {
         for (int round = 0; round < ROUNDS; round++) {
+            if (round == ROUNDS / 10) {
+                firstReads.await(30, TimeUnit.SECONDS); // after a timeout, the test reports the reader
+            }
             Bytes value = Bytes.utf8("v" + round);
             boolean fresh = round % 10 == 0;
             fixture.apply(writer -> writer.inOneRevision(() -> {
@@ -92,7 +99,9 @@ class MvccConcurrencyTest {
                         .allMatch(kv -> kv.modRevision() == mod
                                 && kv.value().equals(response.kvs().get(0).value()));
             }
-            reads++;
+            if (++reads == 1) {
+                firstReads.countDown();
+            }
         }
         return reads;
     }
@@ -115,7 +124,9 @@ class MvccConcurrencyTest {
                 HashKvResponse other = fixture.store.hashKv(one.hashRevision());
                 if (one.compactRevision() == other.compactRevision()) {
                     assertThat(other.hash()).isEqualTo(one.hash());
-                    hashes++;
+                    if (++hashes == 1) {
+                        firstReads.countDown();
+                    }
                 }
                 List<Change> changes = new ArrayList<>();
                 fixture.store.changes(one.hashRevision(), one.hashRevision(), changes::add);
@@ -135,10 +146,10 @@ class MvccConcurrencyTest {
         for (int i = 0; i < KEYS; i++) {
             fixture.put("k" + i, "before"); // so that all keys exist at every revision that is read
         }
-        ExecutorService executor = Executors.newFixedThreadPool(4);
+        ExecutorService executor = Executors.newFixedThreadPool(READERS);
         try {
             List<Future<Long>> readers = new ArrayList<>();
-            for (long seed = 1; seed <= 3; seed++) {
+            for (long seed = 1; seed < READERS; seed++) {
                 long one = seed;
                 readers.add(executor.submit(() -> read(one)));
             }
