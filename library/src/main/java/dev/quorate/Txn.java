@@ -83,10 +83,28 @@ public final class Txn {
      */
     public Result commit() {
         context.requireOpen();
+        if (request.success().isEmpty()
+                && request.failure().isEmpty()
+                && !request.compares().isEmpty()) {
+            return new Result(checkConditions());
+        }
         return new Result(
                 onlyReads(request)
                         ? context.read(() -> context.services().kv().txn(request))
                         : context.write(() -> context.services().kv().txn(request)));
+    }
+
+    /**
+     * A member answers a transaction without operations from its own state, which may be outdated. An added read makes
+     * it linearizable, and needs no permission beyond that for the condition.
+     */
+    private TxnResponse checkConditions() {
+        RangeRequest read = RangeRequest.builder(request.compares().get(0).range())
+                .countOnly(true)
+                .build();
+        TxnRequest withRead = new TxnRequest(request.compares(), List.of(), List.of(read));
+        TxnResponse response = context.read(() -> context.services().kv().txn(withRead));
+        return new TxnResponse(response.header(), response.succeeded(), List.of());
     }
 
     private static boolean onlyReads(RequestOp operation) {

@@ -12,6 +12,7 @@ import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
 import dev.quorate.QuorateException;
+import dev.quorate.Txn;
 import dev.quorate.UnknownOutcomeException;
 import dev.quorate.View;
 import dev.quorate.api.error.EtcdException;
@@ -78,6 +79,30 @@ class TestClusterTest {
             assertThat(view.snapshot().get("key").orElseThrow().text()).isEqualTo("2");
             assertThat(hold.isHeld()).isTrue();
             assertThat(store.list("lock/")).hasSize(1);
+        }
+    }
+
+    @Test
+    void aMemberWithoutAMajorityDoesNotConfirmTheGuardOfALostHold() throws InterruptedException {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            Quorate store = patient(cluster);
+            Hold hold = store.lock("lock");
+            TestMember leader = cluster.awaitLeader();
+            Txn.Result held = leader.client(TestClusterTest::patient)
+                    .txn()
+                    .when(hold.guard())
+                    .commit();
+            assertThat(held.succeeded()).isTrue();
+
+            cluster.isolate(leader);
+            put(store, "key", "1");
+            cluster.expire(hold);
+
+            Txn.Result lost = store.txn().when(hold.guard()).commit();
+            assertThat(lost.succeeded()).isFalse();
+            assertThat(lost.response().responses()).isEmpty();
+            Quorate cutOff = leader.client(options -> options.timeLimit(Duration.ofMillis(300)));
+            assertThatThrownBy(cutOff.txn().when(hold.guard())::commit).isInstanceOf(QuorateException.class);
         }
     }
 
