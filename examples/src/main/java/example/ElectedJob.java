@@ -7,6 +7,8 @@ import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,11 +72,22 @@ public final class ElectedJob {
     }
 
     private static String clusterOnFreePorts() throws IOException {
-        try (ServerSocket a = new ServerSocket(0);
-                ServerSocket b = new ServerSocket(0);
-                ServerSocket c = new ServerSocket(0)) {
-            return "a=http://127.0.0.1:" + a.getLocalPort() + ",b=http://127.0.0.1:" + b.getLocalPort()
-                    + ",c=http://127.0.0.1:" + c.getLocalPort();
+        int a = freePort(10_000);
+        int b = freePort(a + 1);
+        int c = freePort(b + 1);
+        return "a=http://127.0.0.1:" + a + ",b=http://127.0.0.1:" + b + ",c=http://127.0.0.1:" + c;
+    }
+
+    /** A port that the system chooses could go to an outgoing connection before its member listens on it. */
+    private static int freePort(int first) throws IOException {
+        for (int port = first; ; port++) {
+            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (BindException inUse) {
+                if (port == first + 100) {
+                    throw inUse;
+                }
+            }
         }
     }
 

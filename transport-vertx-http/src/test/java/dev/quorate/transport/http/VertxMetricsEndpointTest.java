@@ -4,10 +4,10 @@ package dev.quorate.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.transport.http.status.FakeServices;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,9 +26,7 @@ class VertxMetricsEndpointTest {
 
     @BeforeEach
     void start() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePort.next();
         open.add(new VertxMetricsEndpoint()
                 .start(List.of("http://127.0.0.1:" + port), null, new FakeServices().services(), Metrics.NONE));
     }
