@@ -58,6 +58,7 @@ module dev.quorate.api {
             dev.quorate.security,
             dev.quorate.server,
             dev.quorate.storage.bbolt,
+            dev.quorate.storage.h2,
             dev.quorate.storage.rocksdb,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,

@@ -2,6 +2,7 @@
 package dev.quorate.ctl;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -76,7 +77,7 @@ public final class Main {
             }
             err.println("Error: write /dev/stdout: " + failure.getMessage());
         } else if (cause instanceof UncheckedIOException) {
-            err.println("Error: " + cause.getMessage());
+            err.println("Error: " + FailureText.of(cause));
         } else {
             cause.printStackTrace(System.err);
         }

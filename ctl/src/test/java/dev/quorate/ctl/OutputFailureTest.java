@@ -52,7 +52,7 @@ class OutputFailureTest {
                         catchThrowable(() -> new Output(FULL_DISK).println("a").flush())))
                 .isEqualTo("1 Error: write /dev/stdout: no space left on device\n");
         assertThat(report(new UncheckedIOException("cannot read x", new IOException("Broken pipe"))))
-                .isEqualTo("1 Error: cannot read x\n");
+                .isEqualTo("1 Error: cannot read x: Broken pipe\n");
     }
 
     @Test

@@ -3,8 +3,14 @@ package dev.quorate.api.text;
 
 import java.io.EOFException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /** Describes a failure for a log or an error message. */
@@ -13,23 +19,70 @@ public final class FailureText {
     /** Causes can form a cycle. */
     private static final int CAUSES_MAX = 16;
 
+    /** Remedies, by the text of the operating system's error. */
+    private static final Map<String, String> REMEDIES = Map.of(
+            "no space left on device", "the disk is full: free space on it, but delete none of the member's files",
+            "disk quota exceeded", "the disk quota is used up: raise it, and delete none of the member's files",
+            "too many open files", "raise the limit of open files (ulimit -n)",
+            "read-only file system", "mount the volume for writing, or choose another directory");
+
     private FailureText() {}
 
-    /** Returns the message of a failure, else the first message of its causes, else words for the last one's class. */
+    /**
+     * Returns the message of a failure, followed by the innermost cause unless the message names it. The names of the
+     * causes' classes are left out.
+     */
     public static String of(Throwable failure) {
-        Throwable current = failure;
-        for (int i = 0; i < CAUSES_MAX; i++) {
-            String message = current.getMessage();
-            if (message != null) {
-                return message;
-            }
-            Throwable cause = current.getCause();
-            if (cause == null) {
-                break;
-            }
-            current = cause;
+        List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+        Throwable root = chain.get(chain.size() - 1);
+        String text = describe(chain.stream()
+                .filter(link -> link.getMessage() != null)
+                .findFirst()
+                .orElse(root));
+        for (Throwable cause : chain.subList(1, chain.size())) {
+            text = text.replace(cause.toString(), describe(cause));
         }
-        return wordsFor(current.getClass());
+        // The message for invalid input replaces that of the parser.
+        if (root instanceof IllegalArgumentException || contains(text, reasonOf(root))) {
+            return text;
+        }
+        return text + ": " + describe(root);
+    }
+
+    /** Returns the text of {@link #of}, and the remedy if the operating system has refused a member's files. */
+    public static String withRemedy(Throwable failure) {
+        String text = of(failure);
+        return REMEDIES.entrySet().stream()
+                .filter(remedy -> contains(text, remedy.getKey()) && !text.contains(remedy.getValue()))
+                .map(remedy -> text + "; " + remedy.getValue())
+                .findFirst()
+                .orElse(text);
+    }
+
+    private static boolean contains(String text, String part) {
+        return text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
+    }
+
+    /** Describes one failure without its causes. The message of some classes is only the name of a file or class. */
+    private static String describe(Throwable failure) {
+        String message = failure.getMessage();
+        if (message != null && failure instanceof FileSystemException file && file.getReason() == null) {
+            return message + ": " + reasonOf(failure);
+        }
+        if (message != null && (failure instanceof LinkageError || failure instanceof VirtualMachineError)) {
+            return wordsFor(failure.getClass()) + ": " + message;
+        }
+        return message == null ? reasonOf(failure) : message;
+    }
+
+    private static String reasonOf(Throwable failure) {
+        String reason = failure instanceof FileSystemException file ? file.getReason() : failure.getMessage();
+        if (reason != null) {
+            return reason;
+        }
+        return failure instanceof AccessDeniedException ? "permission denied" : wordsFor(failure.getClass());
     }
 
     /** Returns whether a failure only reports that the connection was closed, which is no reason for a warning. */

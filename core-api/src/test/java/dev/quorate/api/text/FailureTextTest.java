@@ -5,16 +5,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class FailureTextTest {
     @Test
-    void prefersTheFirstMessage() {
+    void endsWithTheInnermostCause() {
         assertThat(FailureText.of(new IOException("outer", new IOException("inner"))))
-                .isEqualTo("outer");
+                .isEqualTo("outer: inner");
+        assertThat(FailureText.of(new IOException("outer: inner", new IOException("Inner"))))
+                .isEqualTo("outer: inner");
+        assertThat(FailureText.of(new IOException("not a port", new NumberFormatException("For input string"))))
+                .isEqualTo("not a port");
         assertThat(FailureText.of(new IOException(null, new IOException("inner"))))
                 .isEqualTo("inner");
+    }
+
+    @Test
+    void namesNoClass() {
+        IOException denied = new AccessDeniedException("/data");
+
+        assertThat(FailureText.of(new CompletionException(new UncheckedIOException(denied))))
+                .isEqualTo("/data: permission denied");
+        assertThat(FailureText.of(new CompletionException(new UncheckedIOException("cannot list", denied))))
+                .isEqualTo("cannot list: /data: permission denied");
+        assertThat(FailureText.of(new NoSuchFileException("/data"))).isEqualTo("/data: no such file");
+        assertThat(FailureText.of(new OutOfMemoryError("Metaspace"))).isEqualTo("out of memory: Metaspace");
+    }
+
+    @Test
+    void givesTheRemedyForAFullDiskOnce() {
+        Exception full = new UncheckedIOException("cannot write", new IOException("No space left on device"));
+        String text = FailureText.withRemedy(full);
+
+        assertThat(text).startsWith("cannot write: No space left on device; the disk is full: free space");
+        assertThat(FailureText.withRemedy(new IllegalStateException(text, full))).isEqualTo(text);
+        assertThat(FailureText.withRemedy(new IOException("other"))).isEqualTo("other");
     }
 
     @Test

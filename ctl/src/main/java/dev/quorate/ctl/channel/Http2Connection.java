@@ -3,6 +3,7 @@ package dev.quorate.ctl.channel;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -144,7 +145,7 @@ final class Http2Connection {
         Throwable cause = e.getCause();
         return cause != null
                 ? describe(cause)
-                : e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+                : FailureText.of(e);
     }
 
     private void write(OutputStream out) {

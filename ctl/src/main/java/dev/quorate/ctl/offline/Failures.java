@@ -37,20 +37,8 @@ final class Failures {
                 | StorageException
                 | BootException
                 | UncheckedIOException e) {
-            throw new ExitException(ExitException.FAILED, before + describe(e) + after);
+            throw new ExitException(ExitException.FAILED, before + FailureText.of(e) + after);
         }
-    }
-
-    /** Returns the message of a failure, with the error of the operating system if the message lacks it. */
-    private static String describe(RuntimeException failure) {
-        String message = FailureText.of(failure);
-        Throwable root = failure;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            root = cause;
-        }
-        boolean ofDisk = failure instanceof StorageException || failure instanceof UncheckedIOException;
-        String reason = root.getMessage();
-        return ofDisk && reason != null && !message.contains(reason) ? message + ": " + reason : message;
     }
 
     /** Throws {@link IllegalArgumentException} if a data directory does not exist. */

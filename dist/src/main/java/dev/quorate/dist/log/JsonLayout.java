@@ -3,9 +3,10 @@ package dev.quorate.dist.log;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.JsonWriter;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
@@ -63,18 +64,21 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     }
 
     private static void appendFields(StringBuilder line, ILoggingEvent event) {
+        boolean explained = false;
         if (event.getKeyValuePairs() != null) {
             for (KeyValuePair pair : event.getKeyValuePairs()) {
+                explained |= "error".equals(pair.key);
                 line.append(',');
                 quote(line, pair.key);
                 line.append(':');
                 value(line, pair.value);
             }
         }
-        IThrowableProxy failure = event.getThrowableProxy();
-        if (failure != null) {
-            line.append(",\"error\":");
-            quote(line, failure.getClassName() + ": " + failure.getMessage());
+        if (event.getThrowableProxy() instanceof ThrowableProxy failure) {
+            if (!explained) {
+                line.append(",\"error\":");
+                quote(line, FailureText.of(failure.getThrowable()));
+            }
             line.append(",\"stacktrace\":");
             quote(line, ThrowableProxyUtil.asString(failure));
         }

@@ -10,6 +10,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
@@ -95,7 +96,7 @@ public final class Logging {
             throw new InvalidSettingException(
                     "open sink \"" + file + "\": open " + file + ": no such file or directory");
         } catch (IOException e) {
-            throw new InvalidSettingException("open sink \"" + file + "\": " + e);
+            throw new InvalidSettingException("open sink \"" + file + "\": " + FailureText.of(e));
         }
     }
 

@@ -49,7 +49,8 @@ class DiskFailureIT {
         }
         assertThat(Files.readString(work.resolve("log")))
                 .contains("the member has failed and stops")
-                .contains("cannot write the log in " + work.resolve("data"));
+                .contains("cannot write the log in " + work.resolve("data"))
+                .containsPattern("\"error\":\"cannot write the log in [^\"]*: File too large\"");
         assertHolds(flags, 40);
     }
 
@@ -77,7 +78,8 @@ class DiskFailureIT {
         }
         assertThat(Files.readString(work.resolve("log")))
                 .contains("the member has failed and stops")
-                .contains("store")
+                .containsPattern("\"error\":\"[^\"]*store[^\"]*File too large")
+                .doesNotContainPattern("\"error\":\"[^\"]*Exception")
                 .doesNotContain("cannot write the log");
         assertHolds(flags, last);
     }

@@ -103,7 +103,7 @@ final class CorruptionChecks implements MemberHashes {
         }
         Throwable cause = EtcdException.causeOf(failure);
         if (cause instanceof EtcdException) {
-            LOG.atWarn().addKeyValue("error", cause.getMessage()).log("failed to check hash KV");
+            LOG.atWarn().addKeyValue("error", FailureText.of(cause)).log("failed to check hash KV");
         } else {
             faults.fail(cause);
         }

@@ -3,6 +3,7 @@ package dev.quorate.server.apply;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.server.runtime.Environment;
@@ -89,7 +90,7 @@ public final class IndexSaver {
         try {
             index.delete();
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to delete saved key index");
+            LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("failed to delete saved key index");
         }
     }
 
@@ -113,7 +114,7 @@ public final class IndexSaver {
         } catch (IOException e) {
             notBeforeNanos = clock.monotonicNanos() + FAILURE_PAUSE_NANOS;
             LOG.atWarn()
-                    .addKeyValue("error", e.toString())
+                    .addKeyValue("error", FailureText.of(e))
                     .log("failed to save key index; the next start may be slower");
         }
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.rpc.WatchMethods;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -166,7 +167,7 @@ public final class AuditLog implements Runnable {
     private void reportFailure(IOException cause) {
         if (!failing) {
             failing = true;
-            LOG.atError().addKeyValue("error", cause.toString()).log("failed to write the audit log");
+            LOG.atError().addKeyValue("error", FailureText.of(cause)).log("failed to write the audit log");
         }
     }
 

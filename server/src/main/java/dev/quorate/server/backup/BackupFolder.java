@@ -7,6 +7,7 @@ import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -149,7 +150,7 @@ final class BackupFolder {
             }
             content.verifyHash();
         } catch (SnapshotException e) {
-            throw new IOException("the written backup is damaged: " + e.getMessage(), e);
+            throw new IOException("the written backup is damaged: " + FailureText.of(e), e);
         }
     }
 

@@ -63,7 +63,7 @@ final class CredentialSetup {
             TokenSigner signer = signer(config, provider);
             return provider == null ? null : new Credentials(provider.passwords(), executor, signer);
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to create token provider");
+            LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("failed to create token provider");
             throw new BootException(FailureText.of(e), e);
         }
     }

@@ -3,6 +3,7 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.IndexFile;
@@ -118,7 +119,7 @@ public final class DataDir implements AutoCloseable {
                     ? ": run as the owner of the directory, and give all of its files to that user"
                     : "";
             String action = mode == Mode.READ ? "read" : "write to";
-            throw new BootException("cannot " + action + " data dir " + data + ": " + e + remedy, e);
+            throw new BootException("cannot " + action + " data dir " + data + ": " + FailureText.of(e) + remedy, e);
         } catch (BootException e) {
             close();
             throw e;
@@ -179,7 +180,7 @@ public final class DataDir implements AutoCloseable {
         try (Stream<Path> files = Files.list(wal)) {
             return files.filter(file -> file.toString().endsWith(".wal")).max(Comparator.naturalOrder());
         } catch (IOException e) {
-            throw new BootException("cannot list " + wal + ": " + e, e);
+            throw new BootException("cannot list " + wal + ": " + FailureText.of(e), e);
         }
     }
 
@@ -215,7 +216,7 @@ public final class DataDir implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new BootException("cannot clear data dir " + data + ": " + e, e);
+            throw new BootException("cannot clear data dir " + data + ": " + FailureText.of(e), e);
         }
     }
 
@@ -252,7 +253,7 @@ public final class DataDir implements AutoCloseable {
                 DurableFiles.createPrivateDirectories(folder);
             }
         } catch (IOException e) {
-            throw new BootException("cannot make " + folder + ": " + e, e);
+            throw new BootException("cannot make " + folder + ": " + FailureText.of(e), e);
         }
         return folder;
     }
@@ -286,7 +287,7 @@ public final class DataDir implements AutoCloseable {
         try {
             return Files.isDirectory(member) ? ConvertedStore.engines(member) : List.of();
         } catch (IOException e) {
-            throw new BootException("cannot list " + member + ": " + e, e);
+            throw new BootException("cannot list " + member + ": " + FailureText.of(e), e);
         }
     }
 
@@ -328,7 +329,7 @@ public final class DataDir implements AutoCloseable {
         try {
             return engine + " with applied index " + appliedIndex(data, engine);
         } catch (StorageException | BootException e) {
-            return engine + " (" + e.getMessage() + ")";
+            return engine + " (" + FailureText.of(e) + ")";
         }
     }
 
@@ -390,7 +391,7 @@ public final class DataDir implements AutoCloseable {
         try {
             MemberReplacement.commit(data);
         } catch (IOException e) {
-            throw new BootException("cannot replace the member in " + data + ": " + e, e);
+            throw new BootException("cannot replace the member in " + data + ": " + FailureText.of(e), e);
         }
     }
 
@@ -399,7 +400,7 @@ public final class DataDir implements AutoCloseable {
         try {
             MemberReplacement.resume(data);
         } catch (IOException e) {
-            throw new BootException("cannot complete the replacement of the member in " + data + ": " + e, e);
+            throw new BootException("cannot complete the replacement of the member in " + data + ": " + FailureText.of(e), e);
         }
     }
 
@@ -408,7 +409,7 @@ public final class DataDir implements AutoCloseable {
         try {
             return ConvertedStore.create(member, engine);
         } catch (IOException e) {
-            throw new BootException("cannot write to " + member + ": " + e, e);
+            throw new BootException("cannot write to " + member + ": " + FailureText.of(e), e);
         }
     }
 
@@ -420,7 +421,7 @@ public final class DataDir implements AutoCloseable {
         try {
             ConvertedStore.commit(member, oldEngine, newEngine);
         } catch (IOException e) {
-            throw new BootException("cannot replace the store in " + member + ": " + e, e);
+            throw new BootException("cannot replace the store in " + member + ": " + FailureText.of(e), e);
         }
     }
 
@@ -431,7 +432,7 @@ public final class DataDir implements AutoCloseable {
         } catch (IOException e) {
             throw new BootException(
                     "the member starts with its store of " + storedEngine(data).orElse("") + ", but the other store in "
-                            + member + " cannot be deleted: " + e,
+                            + member + " cannot be deleted: " + FailureText.of(e),
                     e);
         }
     }
@@ -442,7 +443,7 @@ public final class DataDir implements AutoCloseable {
             return StoreFolders.setAside(member, engine);
         } catch (IOException e) {
             throw new BootException(
-                    "cannot rename " + StoreFolders.store(member, engine) + ": " + e
+                    "cannot rename " + StoreFolders.store(member, engine) + ": " + FailureText.of(e)
                             + ": move its files out of the data dir, and run the command again",
                     e);
         }
@@ -464,7 +465,7 @@ public final class DataDir implements AutoCloseable {
         try {
             locks.close();
         } catch (IOException e) {
-            throw new BootException("cannot release " + member + ": " + e, e);
+            throw new BootException("cannot release " + member + ": " + FailureText.of(e), e);
         }
     }
 }

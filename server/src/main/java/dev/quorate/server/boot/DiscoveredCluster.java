@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.DiscoverySettings;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
@@ -34,7 +35,7 @@ final class DiscoveredCluster {
                     .lookUp(settings, config.name(), config.peers().advertiseUrls());
             return config.withCluster(cluster -> cluster.withInitialMembers(Optional.of(InitialCluster.parse(found))));
         } catch (IOException e) {
-            throw new BootException("error setting up initial cluster: " + e.getMessage(), e);
+            throw new BootException("error setting up initial cluster: " + FailureText.of(e), e);
         }
     }
 
@@ -50,7 +51,7 @@ final class DiscoveredCluster {
             long id = MemberIds.ofMember(urls, settings.clusterToken());
             found = InitialCluster.parse(discovery(adapters).join(settings, id, self.toString()));
         } catch (IOException e) {
-            throw new BootException("failed to join discovery cluster (" + e.getMessage() + ")", e);
+            throw new BootException("failed to join discovery cluster (" + FailureText.of(e) + ")", e);
         }
         if (found.hasDuplicateUrl()) {
             throw new BootException("discovery cluster " + found + " has duplicate url");

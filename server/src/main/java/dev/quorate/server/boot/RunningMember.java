@@ -167,7 +167,7 @@ public final class RunningMember implements AutoCloseable {
         } catch (ExecutionException e) {
             close();
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw cause instanceof BootException reason ? reason : new BootException(FailureText.of(cause), cause);
+            throw cause instanceof BootException reason ? reason : new BootException(FailureText.withRemedy(cause), cause);
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
@@ -218,7 +218,7 @@ public final class RunningMember implements AutoCloseable {
         try {
             ConfigRules.check(config);
         } catch (IllegalArgumentException e) {
-            throw new BootException(FailureText.of(e), e);
+            throw new BootException(FailureText.withRemedy(e), e);
         }
         RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
         try {
@@ -231,7 +231,7 @@ public final class RunningMember implements AutoCloseable {
                 | UncheckedIOException
                 | IllegalArgumentException e) {
             running.close();
-            throw new BootException(FailureText.of(e), e);
+            throw new BootException(FailureText.withRemedy(e), e);
         } catch (RuntimeException | Error e) {
             running.close();
             Optional<BootException> conflict = LibraryConflict.in(e);
@@ -375,7 +375,7 @@ public final class RunningMember implements AutoCloseable {
             });
             return log;
         } catch (IOException e) {
-            throw new BootException("cannot open the audit log: " + e, e);
+            throw new BootException("cannot open the audit log: " + FailureText.of(e), e);
         }
     }
 
@@ -392,7 +392,7 @@ public final class RunningMember implements AutoCloseable {
         try {
             parts.own(endpoint.start(urls, tls, restored.services(), metrics));
         } catch (IOException e) {
-            throw new BootException(FailureText.of(e), e);
+            throw new BootException(FailureText.withRemedy(e), e);
         }
         steps.completed("open metrics ports");
     }
@@ -477,7 +477,7 @@ public final class RunningMember implements AutoCloseable {
             peerPorts.close();
             return parts.own(assembly.startRaft(start.log(), log, limits, state));
         } catch (IOException e) {
-            throw new BootException(FailureText.of(e), e);
+            throw new BootException(FailureText.withRemedy(e), e);
         }
     }
 
@@ -551,12 +551,15 @@ public final class RunningMember implements AutoCloseable {
                     LOG.atWarn().addKeyValue("error", cause.getMessage()).log("server error");
                     LOG.atWarn().log("data-dir used by this member must be removed");
                 } else {
-                    LOG.atError().setCause(cause).log("the member has failed and stops");
+                    LOG.atError()
+                            .addKeyValue("error", FailureText.withRemedy(cause))
+                            .setCause(cause)
+                            .log("the member has failed and stops");
                 }
             } finally {
                 failure.complete(cause);
-                ready.completeExceptionally(
-                        new BootException("the member failed during start-up: " + cause.getMessage(), cause));
+                ready.completeExceptionally(new BootException(
+                        "the member failed during start-up: " + FailureText.withRemedy(cause), cause));
             }
         }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ final class SocketFiles {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new BootException("cannot remove the old socket " + file + ": " + e, e);
+            throw new BootException("cannot remove the old socket " + file + ": " + FailureText.of(e), e);
         }
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.server.config.StorageConfig;
@@ -43,7 +44,7 @@ final class StaleLog {
         try {
             return Files.isSameFile(one, other);
         } catch (IOException e) {
-            throw new BootException("cannot read " + other + ": " + e, e);
+            throw new BootException("cannot read " + other + ": " + FailureText.of(e), e);
         }
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.storage.StorageReader;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
@@ -112,7 +113,7 @@ public final class V2Data {
                     .sorted(Comparator.reverseOrder())
                     .toList();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list " + folder + ": " + e, e);
+            throw new UncheckedIOException("cannot list " + folder + ": " + FailureText.of(e), e);
         }
     }
 
@@ -129,7 +130,7 @@ public final class V2Data {
         try (InputStream content = Files.newInputStream(snapshot)) {
             return isIn(content);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + snapshot + ": " + e, e);
+            throw new UncheckedIOException("cannot read " + snapshot + ": " + FailureText.of(e), e);
         }
     }
 

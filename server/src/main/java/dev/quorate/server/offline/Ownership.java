@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.boot.DataDir;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class Ownership implements AutoCloseable {
         } catch (IOException e) {
             String name = owner.owner().getName();
             throw new IllegalArgumentException(
-                    "cannot create files for the user " + name + " in " + folder + " (" + e + "): run the command as "
+                    "cannot create files for the user " + name + " in " + folder + " (" + FailureText.of(e) + "): run the command as "
                             + name + ", on a file system that is writable",
                     e);
         }

@@ -68,7 +68,7 @@ public final class PasswordPool {
                 result.complete(work.get());
             } catch (RuntimeException e) {
                 // Password and hash are input of clients, and the message may contain them.
-                LOG.atWarn().addKeyValue("error", e.getClass().getName()).log("failed to hash a password");
+                LOG.warn("failed to hash a password; if the stored hash is malformed, set the user's password again");
                 result.completeExceptionally(EtcdError.AUTH_FAILED.exception());
             } catch (Error e) {
                 result.completeExceptionally(e);

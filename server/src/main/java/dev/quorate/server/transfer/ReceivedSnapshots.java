@@ -7,6 +7,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Snapshot;
@@ -110,7 +111,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
             DurableFiles.replace(incoming, target);
             LOG.atInfo().addKeyValue("path", target).addKeyValue("bytes", bytes).log("saved database snapshot to disk");
         } catch (SnapshotException | StorageException e) {
-            throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + e.getMessage(), e);
+            throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + FailureText.of(e), e);
         } finally {
             Files.deleteIfExists(incoming);
         }
@@ -232,7 +233,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
             } catch (SnapshotException e) {
                 throw new SnapshotException(
                         "the log starts at the snapshot with index " + logSnapshot.index()
-                                + ", but storage has applied index " + applied + ": " + e.getMessage(),
+                                + ", but storage has applied index " + applied + ": " + FailureText.of(e),
                         e);
             }
         }

@@ -183,7 +183,7 @@ final class BboltEngine implements StorageEngine {
         checkOpen();
         RuntimeException before = failure;
         if (before != null) {
-            throw new StorageException("the store " + file + " is unusable after an earlier failure", before);
+            throw new StorageException("an earlier write to the store " + file + " has failed", before);
         }
     }
 

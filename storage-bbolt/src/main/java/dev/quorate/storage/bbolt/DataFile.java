@@ -2,6 +2,7 @@
 package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.text.FailureText;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,7 +28,7 @@ final class DataFile implements PageSource, AutoCloseable {
         try {
             file = new RandomAccessFile(path.toFile(), "r");
         } catch (FileNotFoundException e) {
-            throw new SnapshotException("snapshot " + path + " cannot be opened: " + e.getMessage(), e);
+            throw new SnapshotException("snapshot " + path + " cannot be opened: " + FailureText.of(e), e);
         }
         try {
             length = file.length();
@@ -115,7 +116,7 @@ final class DataFile implements PageSource, AutoCloseable {
     }
 
     private SnapshotException unreadable(IOException e) {
-        return new SnapshotException("snapshot " + path + " cannot be read: " + e, e);
+        return new SnapshotException("snapshot " + path + " cannot be read: " + FailureText.of(e), e);
     }
 
     @Override

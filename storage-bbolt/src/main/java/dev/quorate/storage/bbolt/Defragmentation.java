@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class Defragmentation {
             store.commit(buckets, 0, false);
             disk.replace(copy, file);
         } catch (IOException e) {
-            throw new StorageException("cannot create the store " + file + ": " + e.getMessage(), e);
+            throw new StorageException("cannot create the store " + file + ": " + FailureText.of(e), e);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.storage.bbolt.Disk.BlockFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -138,7 +139,7 @@ final class Store implements PageSource, AutoCloseable {
             file = readOnly ? disk.openReadOnly(path) : disk.open(path);
             return new Store(disk, path, file, names, cacheBytes, readOnly);
         } catch (IOException e) {
-            throw closed(file, new StorageException("cannot open the store " + path + ": " + e.getMessage(), e));
+            throw closed(file, new StorageException("cannot open the store " + path + ": " + FailureText.of(e), e));
         } catch (RuntimeException e) {
             throw closed(file, e);
         }
@@ -173,7 +174,7 @@ final class Store implements PageSource, AutoCloseable {
                 file.write(0, pages, pages.length);
             }
         } catch (IOException e) {
-            throw new StorageException("cannot create the store " + path + ": " + e.getMessage(), e);
+            throw new StorageException("cannot create the store " + path + ": " + FailureText.of(e), e);
         }
         return open(disk, path, names, cacheBytes, false);
     }
@@ -420,7 +421,7 @@ final class Store implements PageSource, AutoCloseable {
     }
 
     StorageException failed(String what, IOException cause) {
-        return new StorageException("cannot " + what + " the store " + path + ": " + cause.getMessage(), cause);
+        return new StorageException("cannot " + what + " the store " + path + ": " + FailureText.of(cause), cause);
     }
 
     /** Removes the unused space at the end of the file. */

@@ -8,6 +8,7 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -122,6 +123,6 @@ public final class H2EngineProvider implements StorageEngineProvider {
                 || (e instanceof MVStoreException store && store.getErrorCode() == DataUtils.ERROR_FILE_LOCKED)) {
             return "it is in use by another engine";
         }
-        return MvStoreEngine.reason(e);
+        return FailureText.of(e);
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -214,7 +215,7 @@ final class MvStoreEngine implements StorageEngine {
         }
         RuntimeException before = failure;
         if (before != null) {
-            throw new StorageException("the store " + file + " is unusable after an earlier failure", before);
+            throw new StorageException("an earlier write to the store " + file + " has failed", before);
         }
     }
 
@@ -226,7 +227,7 @@ final class MvStoreEngine implements StorageEngine {
 
     private StorageException failed(String what, RuntimeException cause) {
         failure = cause;
-        return new StorageException(what + " the store " + file + ": " + reason(cause), cause);
+        return new StorageException(what + " the store " + file + ": " + FailureText.of(cause), cause);
     }
 
     /** Writes the changes to the file without a sync. Returns the mark of the last written batch. */
@@ -290,18 +291,7 @@ final class MvStoreEngine implements StorageEngine {
     RuntimeException unreadable(MVStoreException e) {
         return closed || e.getErrorCode() == DataUtils.ERROR_CLOSED
                 ? new IllegalStateException("the store is closed", e)
-                : new StorageException("cannot read the store " + file + ": " + reason(e), e);
-    }
-
-    /**
-     * Returns the message of an exception and of its causes. MVStore names only the failed step in the outer message.
-     */
-    static String reason(Throwable e) {
-        StringBuilder text = new StringBuilder(e.getMessage() == null ? e.toString() : e.getMessage());
-        for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-            text.append(": ").append(cause.getMessage() == null ? cause.toString() : cause.getMessage());
-        }
-        return text.toString();
+                : new StorageException("cannot read the store " + file + ": " + FailureText.of(e), e);
     }
 
     private void release(MVStore.@Nullable TxCounter version) {
@@ -365,7 +355,7 @@ final class MvStoreEngine implements StorageEngine {
             copyTo(copy);
             copy.force(true);
         } catch (IOException | MVStoreException e) {
-            throw new StorageException("cannot copy the store to " + target + ": " + reason(e), e);
+            throw new StorageException("cannot copy the store to " + target + ": " + FailureText.of(e), e);
         }
     }
 

@@ -2,6 +2,7 @@
 package dev.quorate.storage.rocksdb;
 
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -44,7 +45,7 @@ final class StoreLock implements AutoCloseable {
         }
         throw new StorageException(
                 "cannot open the store in " + directory + ": "
-                        + (failure == null ? "it is in use by another engine" : failure.toString()),
+                        + (failure == null ? "it is in use by another engine" : FailureText.of(failure)),
                 failure);
     }
 

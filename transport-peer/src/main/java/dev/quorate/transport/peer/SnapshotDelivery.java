@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
@@ -62,7 +63,7 @@ public final class SnapshotDelivery {
         } catch (IOException e) {
             observer.receiveFailed(message.from());
             log(LOG.atWarn(), message)
-                    .addKeyValue("error", e.getMessage())
+                    .addKeyValue("error", FailureText.of(e))
                     .log("failed to save incoming database snapshot");
             throw e;
         } finally {

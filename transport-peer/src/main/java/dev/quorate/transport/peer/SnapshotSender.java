@@ -2,6 +2,7 @@
 package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
@@ -144,6 +145,6 @@ public abstract class SnapshotSender {
                         message.snapshot() == null ? 0 : message.snapshot().index())
                 .addKeyValue("remote-peer-id", Long.toHexString(peer.id()))
                 .addKeyValue("bytes", state.length());
-        (failure == null ? event : event.addKeyValue("error", failure.getMessage())).log(text);
+        (failure == null ? event : event.addKeyValue("error", FailureText.of(failure))).log(text);
     }
 }

@@ -71,7 +71,7 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
         } catch (MalformedProtoException e) {
             warn("failed to decode Raft message", FailureText.of(e));
             content.abort("malformed data");
-            close(Status.INVALID_ARGUMENT.withDescription("failed to decode raft message (" + e.getMessage() + ")"));
+            close(Status.INVALID_ARGUMENT.withDescription("failed to decode raft message (" + FailureText.of(e) + ")"));
         }
     }
 
@@ -184,9 +184,9 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
             new SnapshotDelivery(context.identity(), context.filter(), context.observer())
                     .deliver(snapshot, content, this);
         } catch (IOException e) {
-            status = Status.ABORTED.withDescription("failed to save KV snapshot (" + e.getMessage() + ")");
+            status = Status.ABORTED.withDescription("failed to save KV snapshot (" + FailureText.of(e) + ")");
         } catch (RuntimeException | Error e) { // without a response, the leader would not send another snapshot
-            status = Status.INTERNAL.withDescription("failed to save KV snapshot (" + e + ")");
+            status = Status.INTERNAL.withDescription("failed to save KV snapshot (" + FailureText.of(e) + ")");
             throw e;
         } finally {
             Status response = status;

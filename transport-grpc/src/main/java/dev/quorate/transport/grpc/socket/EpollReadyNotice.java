@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.socket;
 
 import dev.quorate.api.platform.ReadinessNotifier;
+import dev.quorate.api.text.FailureText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -42,7 +43,7 @@ public final class EpollReadyNotice implements ReadinessNotifier {
             channel.writeAndFlush(ByteBufUtil.writeUtf8(channel.alloc(), "READY=1"))
                     .syncUninterruptibly();
         } catch (RuntimeException e) {
-            throw new IOException("cannot write to " + socket + ": " + e, e);
+            throw new IOException("cannot write to " + socket + ": " + FailureText.of(e), e);
         } finally {
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }

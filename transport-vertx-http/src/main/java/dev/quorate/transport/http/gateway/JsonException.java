@@ -2,6 +2,7 @@
 package dev.quorate.transport.http.gateway;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
@@ -25,7 +26,7 @@ final class JsonException extends RuntimeException {
 
     /** Returns the error for a failure of the parser, which reads only from memory. */
     static JsonException syntax(IOException failure) {
-        return syntax(failure instanceof JsonProcessingException known ? problemOf(known) : failure.toString());
+        return syntax(failure instanceof JsonProcessingException known ? problemOf(known) : FailureText.of(failure));
     }
 
     private static String problemOf(JsonProcessingException failure) {

@@ -62,7 +62,7 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
         try {
             receive();
         } catch (RuntimeException | Error e) { // without a response, the leader would not send another snapshot
-            respond(PeerResponses.INTERNAL_ERROR, "failed to save KV snapshot (" + e + ")");
+            respond(PeerResponses.INTERNAL_ERROR, "failed to save KV snapshot (" + FailureText.of(e) + ")");
             throw e;
         } finally {
             incoming.end(this);
@@ -75,7 +75,7 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
             message = readMessage();
         } catch (IOException | MalformedProtoException e) {
             warn("failed to decode Raft message", 0, FailureText.of(e));
-            respond(PeerResponses.BAD_REQUEST, "failed to decode raft message (" + e.getMessage() + ")");
+            respond(PeerResponses.BAD_REQUEST, "failed to decode raft message (" + FailureText.of(e) + ")");
             return;
         }
         if (message.type() != MessageType.SNAPSHOT || message.snapshot() == null) {
@@ -93,7 +93,7 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
             context.observer().received(message.from(), body.receivedBytes());
             context.network().execute(() -> PeerResponses.empty(response));
         } catch (IOException e) {
-            respond(PeerResponses.INTERNAL_ERROR, "failed to save KV snapshot (" + e.getMessage() + ")");
+            respond(PeerResponses.INTERNAL_ERROR, "failed to save KV snapshot (" + FailureText.of(e) + ")");
         }
     }
 

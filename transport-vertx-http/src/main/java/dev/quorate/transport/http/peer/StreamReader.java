@@ -218,7 +218,7 @@ final class StreamReader {
                     .addKeyValue("remote-peer-id", Long.toHexString(peer.id()))
                     .setCause(e)
                     .log("closing peer stream after an unexpected failure");
-            streamLost(e.toString());
+            streamLost(FailureText.of(e));
             peer.connectionFailed(e);
         }
     }
