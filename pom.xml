@@ -89,9 +89,6 @@
     <spring-integration.version>6.5.10</spring-integration.version>
     <vertx.version>5.2.0</vertx.version>
 
-    <!-- Checks of doclint. The check "missing" runs only on newer JDKs, because JDK 17 requires @param tags on compact constructors too.
-         Checkstyle requires Javadoc on every JDK. -->
-    <compiler.doclint>all,-missing</compiler.doclint>
     <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->
     <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
@@ -271,7 +268,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>-Xdoclint:${compiler.doclint}</arg>
+                <arg>-Xdoclint:all,-missing</arg> <!-- Checkstyle requires the Javadoc of public types -->
                 <arg>-Xdoclint/package:-dev.quorate.wire.*</arg>
               </compilerArgs>
             </configuration>
@@ -444,11 +441,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>newer-jdk</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <properties><compiler.doclint>all/protected</compiler.doclint></properties>
     </profile>
     <profile>
       <!-- Writes the report to target/site/jacoco. -->
