@@ -185,6 +185,35 @@ class LauncherTest {
                 .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
     }
 
+    /** The JVM reads the real files, so it does not see this limit. */
+    @ParameterizedTest
+    @CsvSource({"quorated, '', 820", "quoratectl, '', 512", "quorated, -XX:MaxRAM=1000m, 400"})
+    void fitsTheHeapIntoALimitThatTheJvmMisses(String launcher, String options, long heapMebibytes)
+            throws IOException, InterruptedException {
+        installRealJava();
+        Files.write(work.resolve("home/bin/quorated"), Files.readAllBytes(LAUNCHER.resolveSibling(launcher)));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
+        replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
+        replaceIn("prepare-jvm", "/sys/fs/cgroup", work.toString());
+        Files.writeString(work.resolve("meminfo"), "MemTotal: 16777216 kB\n");
+        Files.writeString(work.resolve("cgroup"), "0::/\n");
+        Files.writeString(work.resolve("memory.max"), (2L << 30) + "\n");
+
+        Program result = startAfter("export JAVA_TOOL_OPTIONS=" + options);
+
+        long heap = Long.parseLong(result.err().replaceFirst("(?s).* -XX:MaxHeapSize=(\\d+).*", "$1"));
+        assertThat(heap >> 20).isBetween(heapMebibytes - 4, heapMebibytes + 4);
+    }
+
+    @Test
+    void dropsTheCarriageReturnAfterOptions() throws IOException, InterruptedException {
+        installRealJava();
+
+        assertThat(startAfter("export QUORATE_JAVA_OPTS=$'-Xmx64m\\r'").err())
+                .contains("-XX:MaxHeapSize=67108864", "-XX:+UseParallelGC");
+    }
+
     @Test
     void prefersTheJavaOfTheInstallation() throws IOException, InterruptedException {
         java("home/runtime", "JAVA_VERSION=\"17\"\n", "echo own");
