@@ -53,10 +53,6 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource><directory>src/main/resources</directory><filtering>true</filtering><includes><include>**/build.properties</include></includes></resource>
-      <resource><directory>src/main/resources</directory><excludes><exclude>**/build.properties</exclude></excludes></resource>
-    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -170,7 +166,6 @@
                   <arguments>
                     <argument>${project.basedir}/src/main/packages/build</argument>
                     <argument>${project.build.directory}</argument>
-                    <argument>${project.version}</argument>
                     <argument>${java.home}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
                   </arguments>

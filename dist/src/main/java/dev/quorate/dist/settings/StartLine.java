@@ -64,6 +64,7 @@ public final class StartLine {
         Path member = config.storage().dataDir().resolve("member");
         boolean initialized = Files.exists(member);
         add("etcd-version", EtcdVersion.SERVER);
+        add("quorate-version", Usage.ownVersion());
         add("java-version", Runtime.version().toString());
         add("max-cpu-available", Runtime.getRuntime().availableProcessors());
         add("max-heap-bytes", Runtime.getRuntime().maxMemory());

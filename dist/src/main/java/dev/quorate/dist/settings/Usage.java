@@ -5,10 +5,6 @@ import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,9 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import org.apiguardian.api.API;
 
 /** Texts that the program prints: version, usage and first steps. */
@@ -31,14 +25,12 @@ public final class Usage {
 
     /** Returns the versions of the API and of Quorate. */
     public static String version() {
-        Properties build = new Properties();
-        try (InputStream file =
-                Objects.requireNonNull(Usage.class.getResourceAsStream("/dev/quorate/dist/build.properties"))) {
-            build.load(new java.io.InputStreamReader(file, StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return "etcd Version: " + EtcdVersion.SERVER + "\nQuorate Version: " + build.getProperty("version") + "\n";
+        return "etcd Version: " + EtcdVersion.SERVER + "\nQuorate Version: " + ownVersion() + "\n";
+    }
+
+    /** Returns the version of Quorate with the time and the commit of the build, which the launcher passes. */
+    public static String ownVersion() {
+        return System.getProperty("quorate.version", "unknown");
     }
 
     /** Returns the ways to call the server. */
