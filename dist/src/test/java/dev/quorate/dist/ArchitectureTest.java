@@ -283,6 +283,7 @@ class ArchitectureTest {
                                 "dev.quorate.transport.http.status",
                                 "dev.quorate.transport.http.tls",
                                 "dev.quorate.transport.http.v2",
+                                "com.sun.management",
                                 "io.vertx..",
                                 "io.netty.."),
                         10),

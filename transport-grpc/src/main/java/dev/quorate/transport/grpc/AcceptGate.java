@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Stops a listening socket from accepting while there is no memory for a further connection, or while the event loops
- * have not caught up with the previous ones. New clients then wait in the backlog of the system, in their order, and
- * connected clients keep their turns. Confined to the event loop of the socket.
+ * Stops a listening socket from accepting while there is no memory or file descriptor for a further connection, or
+ * while the event loops have not caught up with the previous ones. New clients then wait in the backlog of the system,
+ * in their order, and connected clients keep their turns. Confined to the event loop of the socket.
  */
 final class AcceptGate extends ChannelInboundHandlerAdapter {
     static final int PAUSE_MILLIS = 5;

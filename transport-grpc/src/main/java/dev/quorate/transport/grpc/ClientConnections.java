@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.log.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
@@ -19,12 +20,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
 
 /**
- * Connections of clients, which count in the share for connections. If it is used up, a new connection displaces the
- * one that has been idle longest, and waits in {@link AcceptGate} if there is none. The number of those that have not
- * sent a request yet is limited too, so that clients which connect and remain silent cannot lock out others.
- * Thread-safe.
+ * Connections of clients, which count in the share for connections and in the file descriptors for clients. If either
+ * is used up, a new connection displaces the one that has been idle longest, and waits in {@link AcceptGate} if there
+ * is none. The number of those that have not sent a request yet is limited too, so that clients which connect and
+ * remain silent cannot lock out others. Thread-safe.
  */
 final class ClientConnections {
     /**
@@ -33,6 +35,7 @@ final class ClientConnections {
      */
     static final int CONNECTION_BYTES = 8 << 10;
 
+    private static final Logger LOG = Logs.of(ClientConnections.class);
     private static final AttributeKey<Entry> ENTRY = AttributeKey.valueOf(ClientConnections.class, "entry");
 
     private static final AttributeKey<Boolean> RESERVED = AttributeKey.valueOf(ClientConnections.class, "reserved");
@@ -40,8 +43,14 @@ final class ClientConnections {
     /** Upper limit for silent connections. */
     private static final int CONNECTIONS_MAX = 4096;
 
-    /** Fraction of the file descriptors that silent connections may use. */
-    private static final int DESCRIPTOR_SHARE = 4;
+    /** File descriptors for the log, the store, snapshots, backups and peers, beside a quarter of the limit. */
+    private static final int OWN_DESCRIPTORS = 128;
+
+    /** Displaced connections whose sockets may still be open when their successors are accepted. */
+    static final int CLOSING_MAX = 16;
+
+    /** Open sockets of clients. All members of a process share its file descriptors. */
+    private static final AtomicInteger SOCKETS_OF_PROCESS = new AtomicInteger();
 
     /** A new connection counts as used for this long, since its first request may wait for a busy event loop. */
     private static final long FIRST_CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -50,20 +59,26 @@ final class ClientConnections {
     private static final String OPEN_FILES = "Max open files";
 
     private final int silentMax;
+    private final long socketsMax;
+    private final AtomicInteger sockets;
     private final MemoryShare share;
     private final Set<Entry> all = new LinkedHashSet<>();
     private final Set<Entry> silent = new LinkedHashSet<>();
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private boolean lacksDescriptors;
 
-    ClientConnections(int silentMax, MemoryShare share) {
+    ClientConnections(int silentMax, long socketsMax, AtomicInteger sockets, MemoryShare share) {
         this.silentMax = silentMax;
+        this.socketsMax = socketsMax;
+        this.sockets = sockets;
         this.share = share;
     }
 
-    /** Creates an empty set with a limit that suits the process. */
+    /** Creates an empty set with limits that suit the process. */
     static ClientConnections ofProcess(MemoryShare share) {
-        return new ClientConnections(
-                (int) Math.max(1, Math.min(CONNECTIONS_MAX, descriptorsMax() / DESCRIPTOR_SHARE)), share);
+        long quarter = Math.max(1, descriptorsMax() / 4);
+        long socketsMax = Math.max(quarter, 3 * quarter - OWN_DESCRIPTORS);
+        return new ClientConnections((int) Math.min(CONNECTIONS_MAX, quarter), socketsMax, SOCKETS_OF_PROCESS, share);
     }
 
     /** Returns the limit of open files. Prefers Linux's file, because the management beans take 25 ms to load. */
@@ -83,12 +98,31 @@ final class ClientConnections {
                 : Long.MAX_VALUE;
     }
 
-    /** Takes the memory of a connection unless it has it already, and returns whether there is room. */
+    /** Takes the descriptor and the memory of a connection unless it has them, and returns whether there is room. */
     boolean reserve(Channel connection) {
-        if (!connection.hasAttr(RESERVED) && take(2 * CONNECTION_BYTES, share.limitBytes())) {
+        if (!connection.hasAttr(RESERVED) && findDescriptor() && take(2 * CONNECTION_BYTES, share.limitBytes())) {
             connection.attr(RESERVED).set(true);
+            sockets.incrementAndGet();
+            connection.closeFuture().addListener(closed -> sockets.decrementAndGet());
         }
         return connection.hasAttr(RESERVED);
+    }
+
+    /** Returns whether a further socket may stay open. Closes an idle connection if that is needed. */
+    private synchronized boolean findDescriptor() {
+        int open = sockets.get();
+        if (!lacksDescriptors && open >= socketsMax) {
+            lacksDescriptors = true;
+            LOG.atWarn()
+                    .addKeyValue("connections-max", socketsMax)
+                    .log("clients use all file descriptors that they may have, so idle connections are closed and"
+                            + " new ones wait; look for a client that leaks connections, or raise the limit of open"
+                            + " files (ulimit -n, LimitNOFILE)");
+        } else if (lacksDescriptors && open < socketsMax / 4 * 3) {
+            lacksDescriptors = false;
+            LOG.atInfo().addKeyValue("connections", open).log("clients have file descriptors again");
+        }
+        return open < socketsMax || (open - CLOSING_MAX < socketsMax && displaceIdle());
     }
 
     /** Adds a connection unless it is known. Closes it or another one if there are too many. */

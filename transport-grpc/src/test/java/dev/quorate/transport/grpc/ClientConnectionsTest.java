@@ -9,11 +9,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionsTest {
     private final MemoryShare share = new MemoryShare(4L * ClientConnections.CONNECTION_BYTES);
-    private final ClientConnections pending = new ClientConnections(2, share);
+    private final ClientConnections pending = new ClientConnections(2, 100, new AtomicInteger(), share);
 
     @Test
     void readsTheSameLimitOfOpenFilesAsTheJvm() {
@@ -25,6 +26,28 @@ class ClientConnectionsTest {
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
     private final EmbeddedChannel third = new EmbeddedChannel();
+
+    @Test
+    void letsANewConnectionWaitForADescriptorUntilAnotherIsIdle() {
+        AtomicInteger sockets = new AtomicInteger();
+        ClientConnections few = new ClientConnections(2, 2, sockets, new MemoryShare(1 << 20));
+        for (EmbeddedChannel connection : List.of(first, second)) {
+            few.add(connection);
+            few.identified(connection, true).countCalls(1);
+        }
+        assertThat(few.reserve(third)).isFalse();
+
+        ClientConnections.callsOf(second).accept(-1);
+        sockets.addAndGet(ClientConnections.CLOSING_MAX);
+        assertThat(few.reserve(third)).as("while event loops lag with closing").isFalse();
+        sockets.addAndGet(-ClientConnections.CLOSING_MAX);
+        assertThat(few.reserve(third)).isTrue();
+        second.runPendingTasks();
+        assertThat(List.of(first, second, third)).map(EmbeddedChannel::isOpen).containsExactly(true, false, true);
+
+        List.of(first, third).forEach(EmbeddedChannel::close);
+        assertThat(sockets).hasValue(0);
+    }
 
     @Test
     void closesTheOldestSilentConnection() {

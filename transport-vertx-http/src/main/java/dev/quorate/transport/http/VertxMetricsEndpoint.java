@@ -51,7 +51,7 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 services instanceof ProxyServices proxy
                         ? new ProxyRoutes(proxy, shown, shown::text)
                         : StatusRoutes.ofMetricsPort(services, shown, shown::text)));
-        SocketTransport sockets = new SocketTransport();
+        SocketTransport sockets = new SocketTransport(MetricsConnections::limitSockets);
         Vertx vertx = sockets.start(2);
         AutoCloseable running = () -> await(
                 Future.fromCompletionStage(sockets.closePorts()).compose(closed -> vertx.close()),

@@ -17,6 +17,7 @@ import io.vertx.core.spi.transport.Transport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
 
 /**
@@ -28,9 +29,16 @@ public final class SocketTransport implements io.vertx.core.transport.Transport,
     private final io.vertx.core.transport.Transport selected;
     private final Transport real;
     private final List<ServerChannel> ports = new CopyOnWriteArrayList<>();
+    private final Consumer<ServerChannel> onPort;
 
     /** Selects the transport. */
     public SocketTransport() {
+        this(port -> {});
+    }
+
+    /** Selects the transport, which passes each listening socket to {@code onPort} before it is bound. */
+    public SocketTransport(Consumer<ServerChannel> onPort) {
+        this.onPort = onPort;
         io.vertx.core.transport.Transport preferred = io.vertx.core.transport.Transport.nativeTransport();
         selected = preferred != null && preferred.available() ? preferred : NIO;
         real = selected.implementation();
@@ -72,6 +80,7 @@ public final class SocketTransport implements io.vertx.core.transport.Transport,
         return () -> {
             ServerChannel port = factory.newChannel();
             ports.add(port);
+            onPort.accept(port);
             return port;
         };
     }
