@@ -44,11 +44,9 @@ public final class FailureText {
         for (Throwable cause : chain.subList(1, chain.size())) {
             text = text.replace(cause.toString(), describe(cause));
         }
-        // The message for invalid input replaces that of the parser.
-        if (root instanceof IllegalArgumentException || contains(text, reasonOf(root))) {
-            return text;
-        }
-        return text + ": " + describe(root);
+        // The message for invalid input or a missing library replaces that of the parser or the class loader.
+        boolean replaced = root instanceof IllegalArgumentException || root instanceof ClassNotFoundException;
+        return replaced || contains(text, reasonOf(root)) ? text : text + ": " + describe(root);
     }
 
     /** Returns the text of {@link #of}, and the remedy if the operating system has refused a member's files. */
@@ -71,7 +69,10 @@ public final class FailureText {
         if (message != null && failure instanceof FileSystemException file && file.getReason() == null) {
             return message + ": " + reasonOf(failure);
         }
-        if (message != null && (failure instanceof LinkageError || failure instanceof VirtualMachineError)) {
+        if (failure instanceof LinkageError) {
+            return failure.toString(); // a fault of the class path, which only these names explain
+        }
+        if (message != null && failure instanceof VirtualMachineError) {
             return wordsFor(failure.getClass()) + ": " + message;
         }
         return message == null ? reasonOf(failure) : message;
