@@ -6,7 +6,12 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 
 /**
@@ -30,6 +35,10 @@ public final class V2StoreRecord {
     private static final int EVENTS_MAX = 1000;
     private static final String NO_EXPIRY = "0001-01-01T00:00:00Z";
 
+    /** File of a member: its id, its name and the field with its value. Quotes inside a value are escaped. */
+    private static final Pattern MEMBER_FILE = Pattern.compile(
+            "\"Path\":\"/0/members/([0-9a-f]{1,16})/(raftAttributes|attributes)\".*?(\"Value\":.*?),\"Children\":");
+
     private final List<String> events = new ArrayList<>();
     private int created;
     private int set;
@@ -46,6 +55,28 @@ public final class V2StoreRecord {
      */
     public static Bytes encode(Collection<Member> members, Collection<Long> removed, String clusterVersion) {
         return Bytes.utf8(new V2StoreRecord().store(members, removed, clusterVersion));
+    }
+
+    /** Returns the members in the JSON of a v2 store, which may also contain keys. */
+    public static List<Member> members(Bytes store) {
+        Map<String, Member> files = new HashMap<>();
+        List<String> ids = new ArrayList<>();
+        for (Matcher file = MEMBER_FILE.matcher(store.toUtf8()); file.find(); ) {
+            JsonReader value = new JsonReader(Bytes.utf8("{" + file.group(3) + "}"));
+            value.next();
+            files.put(file.group(1) + file.group(2), MemberRecords.decode(Bytes.utf8(value.string())));
+            if (file.group(2).equals("raftAttributes")) {
+                ids.add(file.group(1));
+            }
+        }
+        List<Member> members = new ArrayList<>();
+        for (String id : ids) {
+            Member raft = Objects.requireNonNull(files.get(id + "raftAttributes"));
+            Member named = files.getOrDefault(id + "attributes", raft);
+            members.add(new Member(
+                    Long.parseUnsignedLong(id, 16), named.name(), raft.peerUrls(), named.clientUrls(), raft.learner()));
+        }
+        return members;
     }
 
     private String store(Collection<Member> members, Collection<Long> removed, String clusterVersion) {

@@ -181,7 +181,7 @@ class ArchitectureTest {
                         SPI),
                 line("server.boot", """
                         schema mvcc membership raft.log raft.node server.audit server.backup server.config server.corruption
-                        server.transfer server.runtime server.app server.node server.datadir""", FILES, SPI, SLF4J),
+                        server.transfer server.runtime server.apply server.app server.node server.datadir""", FILES, SPI, SLF4J),
                 line(
                         "server.embed",
                         "alarm recipe spi server.config.. server.boot server.runtime guest",

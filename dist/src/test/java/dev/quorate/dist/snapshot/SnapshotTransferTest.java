@@ -18,6 +18,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Snapshot;
@@ -104,6 +105,28 @@ class SnapshotTransferTest {
         history.compact(history.revisionMin() - 300);
         history.addMember(4);
         history.alarm(AlarmAction.ACTIVATE, 2);
+    }
+
+    /** A leader of etcd 3.5.16 sends member rows without later changes. Only the v2 store of its snapshot has them. */
+    @Test
+    void takesTheMembersOfEtcd35FromItsV2Store() throws IOException {
+        CommittedLog history = history(1);
+        history.addMember(4);
+        history.add(new Command.ClusterVersionSet("3.5.0"));
+        try (StorageEngine sourceEngine = TestMember.open("memory", work.resolve("source"));
+                StorageEngine targetEngine = TestMember.open("memory", work.resolve("target"));
+                TestMember source = new TestMember(sourceEngine, received(), 1);
+                TestMember target = new TestMember(targetEngine, received(), 2)) {
+            source.apply(history.from(1), 50);
+            Bytes key = Bytes.utf8("4");
+            Bytes current = sourceEngine.get(Buckets.MEMBERS, key);
+            Bytes outdated = Bytes.utf8("{\"id\":4,\"peerURLs\":[\"http://127.0.0.1:1\"]}");
+            sourceEngine.write(new WriteBatch().put(Buckets.MEMBERS, key, outdated), history.lastIndex());
+
+            target.install(source.sendSnapshotTo(target));
+
+            assertThat(targetEngine.get(Buckets.MEMBERS, key)).isEqualTo(current);
+        }
     }
 
     @ParameterizedTest

@@ -107,7 +107,7 @@ public final class MembershipApplier {
         return new Outcome(entry.index(), membership.members(), null);
     }
 
-    private static MembershipChange decode(ConfChange change, long index) {
+    static MembershipChange decode(ConfChange change, long index) {
         if (change.type() == ConfChange.Type.REMOVE_NODE) {
             return new MembershipChange.Remove(change.nodeId());
         }

@@ -138,6 +138,9 @@ public final class SnapshotTransfer {
         try (SnapshotFile file = received.open(snapshot.index())) {
             state.store().writer().replace(() -> {
                 StoreReplacement.install(engine, snapshot.mark(), file);
+                if (LoggedMembers.areNeeded(engine)) { // after a crash, the next start does this
+                    new LoggedMembers(engine, snapshot.mark().confState(), snapshot.data()).correctRows();
+                }
                 state.reload(); // leases first: the store attaches keys to them
             });
         }

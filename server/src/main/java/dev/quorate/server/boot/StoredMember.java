@@ -146,15 +146,16 @@ record StoredMember(
                 : new ClusterBootstrap.Identity(log.memberId(), log.clusterId());
     }
 
-    /** Opens the received snapshots, and completes an install that a crash had interrupted. */
+    /** Opens the received snapshots, completes an install that a crash had interrupted, and corrects member rows. */
     ReceivedSnapshots receivedSnapshots(@Nullable SnapshotFormat format) {
         DataDir directory = dataDir;
         ReceivedSnapshots received = directory == null
                 ? ReceivedSnapshots.temporary(Path.of(System.getProperty("java.io.tmpdir")), format)
                 : ReceivedSnapshots.in(directory.snap(), format);
         WalContent log = content;
-        if (log != null) {
+        if (log != null && directory != null) {
             received.recover(engine, log.snapshot());
+            MemberRows.correct(directory, engine, log.snapshot());
         }
         return received;
     }

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalSurvey;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
+import dev.quorate.server.apply.LoggedMembers;
+import dev.quorate.server.datadir.V2Entry;
+import dev.quorate.server.transfer.StoreReplacement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+
+/** Corrects the member rows of a data directory that etcd 3.5 may have written; see {@link LoggedMembers}. */
+final class MemberRows {
+    private static final Logger LOG = Logs.of(MemberRows.class);
+
+    private MemberRows() {}
+
+    /** Called before the rows are read. The store must contain the snapshot at which the log starts. */
+    static void correct(DataDir directory, StorageEngine engine, SnapshotMark snapshot) {
+        WalSurvey log = new WalSurvey(directory.wal());
+        if (!LoggedMembers.areNeeded(engine)
+                && (engine.get(Buckets.META, Buckets.STORAGE_VERSION) != null || log.endsWithOwnRecord())) {
+            return;
+        }
+        long applied = StoreReplacement.storedIndex(engine);
+        LoggedMembers members = new LoggedMembers(engine, snapshot.confState(), v2Store(directory, snapshot));
+        for (Entry entry : Wal.read(directory.wal()).orElseThrow().entries()) {
+            if (entry.index() > applied) {
+                break;
+            } else if (entry.type() == EntryType.CONF_CHANGE) {
+                members.change(entry);
+            } else if (command(entry) instanceof Command.ClusterMemberAttrSet attributes) {
+                members.publish(attributes);
+            }
+        }
+        members.correctRows();
+    }
+
+    private static Command<?> command(Entry entry) {
+        V2Entry request = V2Entry.of(entry);
+        return request == null ? Commands.decode(entry.data()).command() : request.toCommand();
+    }
+
+    private static Bytes v2Store(DataDir directory, SnapshotMark snapshot) {
+        if (snapshot.index() == 0) {
+            return Bytes.EMPTY;
+        }
+        String name = String.format(Locale.ROOT, "%016x-%016x.snap", snapshot.term(), snapshot.index());
+        Path file = directory.snap().resolve(name);
+        try {
+            return v2Store(Files.readAllBytes(file));
+        } catch (IOException | MalformedProtoException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", file)
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("cannot read the snapshot file; check the URLs in \"member list\", which may be outdated");
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** Decodes {@code snappb.snapshot { 1: CRC-32C of field 2, 2: raftpb.Snapshot { 1: JSON of the v2 store } }}. */
+    private static Bytes v2Store(byte[] file) throws IOException {
+        ProtoReader outer = new ProtoReader(Bytes.wrap(file));
+        long sum = outer.next() && outer.field() == 1 ? outer.varint() : -1;
+        Bytes data = outer.next() ? outer.bytes() : Bytes.EMPTY;
+        CRC32C crc = new CRC32C();
+        crc.update(data.sharedArray(), data.sharedOffset(), data.length());
+        if (crc.getValue() != sum) {
+            throw new IOException("CRC mismatch");
+        }
+        ProtoReader snapshot = new ProtoReader(data);
+        return snapshot.next() && snapshot.field() == 1 ? snapshot.bytes() : Bytes.EMPTY;
+    }
+}
