@@ -319,6 +319,7 @@ class UnaryCallsTest {
         assertThat(List.of(cluster.a.closed, cluster.b.closed)).containsExactly(false, true);
         cluster.await(put, 400);
         assertThat(cluster.a.closed).isTrue();
+        assertThat(cluster.warnings).containsExactly("the endpoints are now d");
     }
 
     @Test
