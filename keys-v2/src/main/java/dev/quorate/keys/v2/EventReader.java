@@ -38,8 +38,41 @@ final class EventReader {
         this.scope = scope;
     }
 
-    /** Returns the event, or nothing if the watch does not report it. */
-    CompletableFuture<Optional<KeyEvent>> read(ChangeSearch.Changes changes) {
+    /**
+     * Returns the event, or nothing if the watch does not report it.
+     *
+     * @param past whether the changes precede the opening of the watch
+     */
+    CompletableFuture<Optional<KeyEvent>> read(ChangeSearch.Changes changes, boolean past) {
+        List<Event> own = changes.events().stream()
+                .filter(event -> !scope.isAbove(event.kv().key()))
+                .toList();
+        if (!own.isEmpty()) {
+            return read(new ChangeSearch.Changes(changes.revision(), own));
+        }
+        return past ? deletionAbove(changes) : nothing();
+    }
+
+    /**
+     * Returns the deletion of a directory above a missing node. An expiry takes several revisions. The one that deletes
+     * the marker of the directory is reported, unless the node still exists and reports its own.
+     */
+    private CompletableFuture<Optional<KeyEvent>> deletionAbove(ChangeSearch.Changes changes) {
+        List<Bytes> deleted = changes.events().stream()
+                .filter(event -> event.type() == EventType.DELETE)
+                .map(event -> event.kv().key())
+                .toList();
+        if (deleted.isEmpty()) {
+            return nothing();
+        }
+        long revision = changes.revision();
+        return read(at(scope.path().file(), revision), at(scope.path().marker(), revision))
+                .thenCompose(node -> node.get(0) == null && node.get(1) == null ? read(changes) : nothing())
+                .thenApply(found -> found.filter(
+                        event -> deleted.contains(new NodePath(event.node().key()).marker())));
+    }
+
+    private CompletableFuture<Optional<KeyEvent>> read(ChangeSearch.Changes changes) {
         long revision = changes.revision();
         return read(at(NodePath.JOURNAL, revision)).thenCompose(read -> {
             KeyValue last = read.get(0);

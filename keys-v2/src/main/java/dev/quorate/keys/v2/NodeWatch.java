@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.keys.v2;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Delegate;
@@ -39,7 +40,20 @@ public final class NodeWatch implements AutoCloseable {
                     || (action.isDeletion() && directory && path.isBelow(changed));
         }
 
-        private List<KeyRange> ranges() {
+        /** Returns whether a key is the marker of a directory above the node. */
+        boolean isAbove(Bytes key) {
+            return key.length() < path.marker().length() && path.marker().startsWith(key);
+        }
+
+        /** As in etcd, only the history reports the deletion of a directory above a node that does not exist. */
+        private List<KeyRange> ranges(boolean withHistory) {
+            List<NodePath> above = withHistory ? path.ancestors() : List.of();
+            return Txns.concat(
+                    ownRanges(),
+                    above.stream().map(each -> KeyRange.single(each.marker())).toList());
+        }
+
+        private List<KeyRange> ownRanges() {
             KeyRange file = KeyRange.single(path.file());
             return Txns.concat(
                     withFile ? List.of(file) : List.of(),
@@ -53,7 +67,7 @@ public final class NodeWatch implements AutoCloseable {
         return kv.range(Place.revisionOnly()).thenCompose(now -> {
             long revision = now.header().revision();
             long from = fromIndex == 0 ? revision + 1 : fromIndex;
-            ChangeSearch search = new ChangeSearch(store.watches(), room, scope.ranges(), from);
+            ChangeSearch search = new ChangeSearch(store.watches(), room, scope.ranges(from <= revision), from);
             NodeWatch watch = new NodeWatch(search, new EventReader(store, leases, scope), revision);
             if (from > revision) {
                 return CompletableFuture.completedFuture(watch);
@@ -94,7 +108,7 @@ public final class NodeWatch implements AutoCloseable {
     private void find(CompletableFuture<KeyEvent> result) {
         while (!result.isDone()) {
             CompletableFuture<?> step = search.next()
-                    .thenCompose(reader::read)
+                    .thenCompose(changes -> reader.read(changes, changes.revision() <= index))
                     .handle((event, failure) -> failure != null
                             ? result.completeExceptionally(failure)
                             : event.isPresent() && result.complete(event.get()));

@@ -311,6 +311,42 @@ class KeySpaceTest {
         }
     }
 
+    private static KeyEvent next(NodeWatch watch) {
+        return watch.next().orTimeout(30, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void reportsOnlyPastDeletionsOfAParentToWatchersOfAMissingNode() {
+        long first = keys.set("/net/subnets/a", text("")).join().index();
+        long deletion = keys.delete("/net/subnets", true, true).join().index();
+        try (NodeWatch watch = keys.watch("/net/subnets/none", false, first).join()) {
+            keys.set("/net/subnets/b", text("")).join();
+            keys.delete("/net", true, true).join();
+            long creation = keys.set("/net/subnets/none", text("")).join().index();
+
+            KeyEvent event = next(watch);
+            assertThat(List.of(event.action(), event.node().key(), event.index()))
+                    .containsExactly(Action.DELETE, "/net/subnets", deletion);
+            assertThat(next(watch).index()).isEqualTo(creation);
+        }
+    }
+
+    @Test
+    void reportsThePastExpiryOfAParentOnce() {
+        long expiry = expireDirectoryWithLongerLivedNodes();
+        for (String below : List.of("/none", "/sub/none", "/2", "/sub/3")) {
+            String path = "/svc/web" + below;
+            try (NodeWatch watch = keys.watch("/svc", true, expiry).join()) {
+                next(watch); // completes the expiry
+            }
+            try (NodeWatch watch = keys.watch(path, false, expiry).join()) {
+                assertThat(next(watch).action()).as(below).isEqualTo(Action.EXPIRE);
+                long creation = keys.set(path, text("")).join().index();
+                assertThat(next(watch).index()).as(below).isEqualTo(creation);
+            }
+        }
+    }
+
     @Test
     void movesFilesToNewLeaseOfDirectory() {
         keys.set("/d/x", text("")).join();
