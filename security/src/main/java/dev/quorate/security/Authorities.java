@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.bytes.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
@@ -16,6 +21,7 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -33,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: Go 1.26, {@code crypto/x509/verify.go}. Immutable.
  *
  * @param trusted certificates of the authorities
+ * @param unread the end of the message about an unknown authority, with the files that could not be read
  */
-record Authorities(List<X509Certificate> trusted) {
+record Authorities(List<X509Certificate> trusted, String unread) {
     private static final int SIGNS_CERTIFICATES = 5; // index in X509Certificate.getKeyUsage
     private static final String ANY_PURPOSE = "2.5.29.37.0";
 
@@ -50,13 +57,53 @@ record Authorities(List<X509Certificate> trusted) {
         }
     }
 
-    /** Returns the authorities that the platform trusts. */
+    /**
+     * Returns the authorities that the platform trusts. The launchers pass {@code SSL_CERT_FILE} and
+     * {@code SSL_CERT_DIR} as properties. As in Go, each adds to the authorities of the system, both together replace
+     * them, and a file that cannot be read is no error. A trust store that the user has named always counts.
+     */
     static Authorities ofPlatform() throws GeneralSecurityException {
+        String file = System.getProperty("quorate.authorities.file", "");
+        String folders = System.getProperty("quorate.authorities.folders", "");
+        Set<X509Certificate> trusted = new LinkedHashSet<>();
+        if (file.isEmpty() || folders.isEmpty() || System.getProperty("javax.net.ssl.trustStore") != null) {
+            trusted.addAll(ofJvm());
+        }
+        Set<String> files = new LinkedHashSet<>(file.isEmpty() ? List.of() : List.of(file));
+        StringBuilder unread = new StringBuilder();
+        for (String folder : folders.split(":", -1)) {
+            File[] entries = new File(folder).listFiles(File::isFile);
+            if (entries != null) {
+                Arrays.stream(entries).forEach(entry -> files.add(entry.getPath()));
+            } else if (!folder.isEmpty()) {
+                unread.append("; cannot list the folder " + folder + " of SSL_CERT_DIR");
+            }
+        }
+        Set<Bytes> encoded = new LinkedHashSet<>(); // the folder of a system has each certificate several times
+        for (String each : files) {
+            try {
+                encoded.addAll(PemFiles.encodedCertificates(ParsedFiles.read(each)));
+            } catch (IOException e) {
+                unread.append("; ").append(e.getMessage());
+            }
+        }
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        for (Bytes der : encoded) {
+            try {
+                trusted.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der.toArray())));
+            } catch (CertificateException e) {
+                unread.append("; ").append(CertificateErrors.unreadable("in SSL_CERT_FILE or SSL_CERT_DIR", e));
+            }
+        }
+        return new Authorities(List.copyOf(trusted), unread.toString());
+    }
+
+    private static List<X509Certificate> ofJvm() throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init((KeyStore) null);
         for (TrustManager manager : factory.getTrustManagers()) {
             if (manager instanceof X509TrustManager known) {
-                return new Authorities(List.of(known.getAcceptedIssuers()));
+                return List.of(known.getAcceptedIssuers());
             }
         }
         throw new GeneralSecurityException("the platform has no trust manager for X.509");
@@ -117,7 +164,7 @@ record Authorities(List<X509Certificate> trusted) {
             }
         }
         if (anchors.isEmpty()) {
-            throw new CertificateException("x509: certificate signed by unknown authority");
+            throw new CertificateException("x509: certificate signed by unknown authority" + unread);
         }
         try {
             X509CertSelector target = new X509CertSelector();
@@ -132,7 +179,8 @@ record Authorities(List<X509Certificate> trusted) {
                     .map(X509Certificate.class::cast)
                     .toList();
         } catch (GeneralSecurityException e) {
-            throw new CertificateException("x509: certificate signed by unknown authority: " + e.getMessage(), e);
+            throw new CertificateException(
+                    "x509: certificate signed by unknown authority: " + e.getMessage() + unread, e);
         }
     }
 

@@ -73,6 +73,17 @@ final class PemFiles {
         }
     }
 
+    /** Returns the DER of each certificate of a file in PEM. */
+    static List<Bytes> encodedCertificates(byte[] content) {
+        List<Bytes> found = new ArrayList<>();
+        for (Block block : blocks(content)) {
+            if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
+                found.add(block.der);
+            }
+        }
+        return found;
+    }
+
     /**
      * Reads all certificates of a file in PEM or DER, in their order. The result may be empty.
      *
@@ -88,11 +99,9 @@ final class PemFiles {
                 }
                 return certificates;
             }
-            for (Block block : blocks(content)) {
-                if (block.label.equals("CERTIFICATE") || block.label.equals("X509 CERTIFICATE")) {
-                    certificates.add((X509Certificate)
-                            factory.generateCertificate(new ByteArrayInputStream(block.der.toArray())));
-                }
+            for (Bytes der : encodedCertificates(content)) {
+                certificates.add(
+                        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der.toArray())));
             }
         } catch (CertificateException e) {
             throw new IOException(CertificateErrors.unreadable("in " + file, e), e);

@@ -3,6 +3,7 @@ package dev.quorate.ctl.client;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Kv;
@@ -70,8 +71,9 @@ public final class Client implements AutoCloseable {
         try {
             await(remote.logIn());
         } catch (EtcdException e) {
+            EtcdException explained = explained(e, remote);
             remote.close();
-            throw e;
+            throw explained;
         }
         return new Client(remote, scheduler, null);
     }
@@ -100,37 +102,37 @@ public final class Client implements AutoCloseable {
 
     /** Calls the key-value service. */
     public <A> A kv(Function<Kv, CompletableFuture<A>> call) {
-        return await(call.apply(services().kv()));
+        return answer(call.apply(services().kv()));
     }
 
     /** Reads keys. */
     public RangeResponse range(RangeRequest request) {
-        return await(services().kv().range(request));
+        return answer(services().kv().range(request));
     }
 
     /** Performs a transaction. */
     public TxnResponse txn(TxnRequest request) {
-        return await(services().kv().txn(request));
+        return answer(services().kv().txn(request));
     }
 
     /** Calls the lease service. */
     public <A> A leases(Function<Leases, CompletableFuture<A>> call) {
-        return await(call.apply(services().leases()));
+        return answer(call.apply(services().leases()));
     }
 
     /** Calls the service for users and roles. */
     public <A> A auth(Function<Auth, CompletableFuture<A>> call) {
-        return await(call.apply(services().auth()));
+        return answer(call.apply(services().auth()));
     }
 
     /** Calls the membership service. */
     public <A> A cluster(Function<Cluster, CompletableFuture<A>> call) {
-        return await(call.apply(services().cluster()));
+        return answer(call.apply(services().cluster()));
     }
 
     /** Calls the maintenance service. */
     public <A> A maintenance(Function<Maintenance, CompletableFuture<A>> call) {
-        return await(call.apply(services().maintenance()));
+        return answer(call.apply(services().maintenance()));
     }
 
     /** Waits for the next chunk of a download. Closes the client at the deadline, which a download does not know. */
@@ -147,6 +149,24 @@ public final class Client implements AutoCloseable {
         } finally {
             timer.cancel(false);
         }
+    }
+
+    private <A> A answer(Future<A> call) {
+        try {
+            return await(call);
+        } catch (EtcdException e) {
+            throw explained(e, remote);
+        }
+    }
+
+    /**
+     * Replaces the end of a time limit with its cause if that is a refused certificate, since more time cannot help.
+     */
+    private static EtcdException explained(EtcdException failure, RemoteServices remote) {
+        String outage = remote.outage();
+        return failure.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED) && outage.contains("x509: ")
+                ? new EtcdException(StatusCode.UNAVAILABLE, outage)
+                : failure;
     }
 
     /** Waits for the result of a call. If the call is canceled, it fails as {@code CONTEXT_CANCELED}. */
