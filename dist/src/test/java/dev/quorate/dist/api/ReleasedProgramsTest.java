@@ -14,7 +14,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs programs that were compiled against commit 356a60b on the current classes. Their sources lie beside the jar. */
+/**
+ * Runs programs that were compiled against earlier releases on the current classes. Their sources lie beside the jars.
+ */
 class ReleasedProgramsTest {
     private static final Path PROGRAMS =
             Path.of("src/test/resources/dev/quorate/dist/api").toAbsolutePath();
@@ -25,12 +27,12 @@ class ReleasedProgramsTest {
 
     @Test
     void runsTheExampleOfTheReadme() throws IOException, InterruptedException {
-        assertThat(run("Readme")).containsExactly("hello");
+        assertThat(run("356a60b", "Readme")).containsExactly("hello");
     }
 
     @Test
     void runsAProgramWithItsOwnConfigurationAndTransport() throws IOException, InterruptedException {
-        assertThat(run("Configured"))
+        assertThat(run("356a60b", "Configured"))
                 .containsExactly(
                         "own transport, requests up to 1572864",
                         "http://127.0.0.1:PORT",
@@ -40,6 +42,12 @@ class ReleasedProgramsTest {
                         "too large",
                         "own transport closed",
                         "hash matches: true");
+    }
+
+    @Test
+    void runsAProgramThatUsesTheLibrary() throws IOException, InterruptedException {
+        assertThat(run("b6703ab8", "Recipes"))
+                .containsExactly("true", "blue!", "true", "[app/color, app/size]", "color", "up", "true");
     }
 
     @Test
@@ -56,17 +64,18 @@ class ReleasedProgramsTest {
                         "-d",
                         work.toString(),
                         PROGRAMS.resolve("Readme.java").toString(),
-                        PROGRAMS.resolve("Configured.java").toString());
+                        PROGRAMS.resolve("Configured.java").toString(),
+                        PROGRAMS.resolve("Recipes.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
-    private List<String> run(String main) throws IOException, InterruptedException {
+    private List<String> run(String commit, String main) throws IOException, InterruptedException {
         Program program = Program.run(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
-                PROGRAMS.resolve("programs-356a60b.jar") + File.pathSeparator + CLASS_PATH,
+                PROGRAMS.resolve("programs-" + commit + ".jar") + File.pathSeparator + CLASS_PATH,
                 main,
                 work.toString()));
         assertThat(program.exitCode()).as(program.err()).isZero();

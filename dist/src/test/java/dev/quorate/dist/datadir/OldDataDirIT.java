@@ -73,15 +73,34 @@ class OldDataDirIT {
         assertServesUsersLeasesAndV2Keys();
     }
 
-    @Test
-    void restoresABackup() throws IOException, InterruptedException {
-        restore("backups/backup-2026-12-26T03-48-47Z.db");
+    /** A release with another format of the index rebuilds it, and changes the expected line of the log. */
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    void loadsASavedIndexAndTheRevisionsAfterIt(String storage) throws IOException, InterruptedException {
+        unpack("saved-index-" + storage + ".tar.gz", storage, work.resolve("data"));
+        try (ServerProcess server = start()) {
+            assertThat(server.log()).anyMatch(line -> line.contains("loaded saved key index"));
+            assertThat(ctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":4207085161,", "\"compact_revision\":20,", "\"revision\":63,");
+            assertThat(ctl(server, "--user=app:rose", "get", "k", "--prefix"))
+                    .isEqualTo("k1\nlater\nk3\nv28\nk4\nv29\n");
+            assertThat(ctl(server, ROOT, "get", "large/", "--prefix", "--keys-only", "--rev=54", "-w", "fields"))
+                    .contains("\"Key\" : \"large/1\"", "\"Count\" : 14");
+            assertThat(ctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
+                    .contains("attached keys([leased leased2])");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"files.tar.gz, 2026-12-26T03-48-47Z", "files-b6703ab8.tar.gz, 2026-12-27T05-45-07Z"})
+    void restoresABackup(String archive, String time) throws IOException, InterruptedException {
+        restore(archive, "backups/backup-" + time + ".db");
         assertServesUsersLeasesAndV2Keys();
     }
 
     @Test
     void restoresASnapshotOfTheFirstRelease() throws IOException, InterruptedException {
-        restore("snapshot.db");
+        restore("files.tar.gz", "snapshot.db");
         try (ServerProcess server = start()) {
             assertThat(ctl(server, "endpoint", "hashkv", "-w", "json"))
                     .contains("\"hash\":4092503806,", "\"revision\":31,");
@@ -108,9 +127,9 @@ class OldDataDirIT {
         }
     }
 
-    private void restore(String snapshot) throws IOException, InterruptedException {
+    private void restore(String archive, String snapshot) throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
-        unpack("files.tar.gz", "files", files);
+        unpack(archive, "files", files);
         ctl(List.of("snapshot", "restore", files.resolve(snapshot).toString(), "--data-dir=" + work.resolve("data")));
     }
 
