@@ -46,7 +46,8 @@ public final class Programs {
      * Only {@code etcdctl} has v2 commands, so a variable that is set for it does not change {@code quoratectl get}.
      */
     private static OptionalInt selectApi(String name, Program v3, List<String> line, Console console) {
-        String api = console.environment().getOrDefault(GlobalFlags.API_VARIABLE, "");
+        String api =
+                console.environment().getOrDefault(GlobalFlags.API_VARIABLE, "").replace("\r", "");
         if (api.isEmpty() || api.equals("3") || (!line.isEmpty() && line.get(0).startsWith("__complete"))) {
             return OptionalInt.empty();
         }

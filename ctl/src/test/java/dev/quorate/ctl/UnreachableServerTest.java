@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,15 @@ class UnreachableServerTest {
     @ParameterizedTest
     @ValueSource(strings = {"get k", "put k v", "export", "import", "tree", "history k"})
     void endsWithAnError(String line) throws IOException {
+        assertThat(errorOf(line, "")).contains("context deadline exceeded");
+    }
+
+    @Test
+    void readsVariablesFromAFileWithCarriageReturns() throws IOException {
+        assertThat(errorOf("get k", "\r")).contains("context deadline exceeded").doesNotContain("\r", "ETCDCTL_");
+    }
+
+    private static String errorOf(String line, String lineEnd) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             ByteArrayOutputStream err = new ByteArrayOutputStream();
             Console console = new Console(
@@ -31,9 +41,13 @@ class UnreachableServerTest {
                     new Output(err),
                     Map.of(
                             "ETCDCTL_ENDPOINTS",
-                            "127.0.0.1:" + server.getLocalPort(),
+                            "127.0.0.1:" + server.getLocalPort() + lineEnd,
+                            "ETCDCTL_API",
+                            "3" + lineEnd,
+                            "ETCDCTL_WRITE_OUT",
+                            "json" + lineEnd,
                             "ETCDCTL_COMMAND_TIMEOUT",
-                            "100ms"),
+                            "100ms" + lineEnd),
                     new SystemTimer(),
                     new ProcessUser(),
                     new Resources());
@@ -41,7 +55,7 @@ class UnreachableServerTest {
             int code = Programs.named("quoratectl").run(List.of(line.split(" ")), console);
 
             assertThat(code).isEqualTo(1);
-            assertThat(err.toString(StandardCharsets.UTF_8)).contains("context deadline exceeded");
+            return err.toString(StandardCharsets.UTF_8);
         }
     }
 }

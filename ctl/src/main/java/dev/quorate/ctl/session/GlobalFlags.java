@@ -20,6 +20,9 @@ public final class GlobalFlags {
 
     private static final String PREFIX = "ETCDCTL_";
 
+    private static final List<String> FREE_TEXTS =
+            List.of("cert", "key", "cacert", "user", "password", "discovery-srv-name");
+
     private GlobalFlags() {}
 
     /**
@@ -71,13 +74,23 @@ public final class GlobalFlags {
                     name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
             if (!isGlobal(flag)) {
                 console.err().println("warning: unrecognized environment variable " + name);
+                continue;
             } else if (arguments.isSet(flag)) {
                 throw new ExitException(
                         ExitException.FAILED,
                         "conflicting environment variable " + name + " is shadowed by corresponding command-line flag"
                                 + " (either unset environment variable or disable flag)");
-            } else if (!variable.getValue().isEmpty()) {
-                values.put(flag, ByteText.encode(variable.getValue()));
+            }
+            String value = variable.getValue();
+            if (value.endsWith("\r") && FREE_TEXTS.contains(flag)) {
+                console.err()
+                        .println(
+                                "warning: " + name + " ends with a carriage return, which counts as part of its value");
+            } else if (value.endsWith("\r")) { // from a file with CR LF
+                value = value.substring(0, value.length() - 1);
+            }
+            if (!value.isEmpty()) {
+                values.put(flag, ByteText.encode(value));
             }
         }
         try {

@@ -79,7 +79,7 @@ public final class CommandLine {
         }
         Setting flag = flags.find(name);
         if (flag == null || flag.isKeyOnly()) {
-            throw invalid("flag provided but not defined: -" + name, "unknown flag: --" + name);
+            throw invalid("flag provided but not defined: -" + name + flags.adviceFor(name), "unknown flag: --" + name);
         }
         boolean bool = flag.type() == Setting.Type.BOOL;
         boolean bare = bool || flag.effect() == Setting.Effect.IGNORED;

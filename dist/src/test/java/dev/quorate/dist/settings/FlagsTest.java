@@ -58,6 +58,10 @@ class FlagsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --nope                          | 2 | flag provided but not defined: -nope
+            --experimental-nope             | 2 | flag provided but not defined: -experimental-nope
+            --experimental-memory-mlock     | 2 | flag provided but not defined: -experimental-memory-mlock; use --memory-mlock
+            --experimental-compact-hash-check-enabled=true | 2 | flag provided but not defined: -experimental-compact-hash-check-enabled; use --feature-gates=CompactHashCheck=true
+            --experimental-enable-lease-checkpoint | 2 | flag provided but not defined: -experimental-enable-lease-checkpoint; use --feature-gates=LeaseCheckpoint=true
             --name                          | 2 | flag needs an argument: -name
             --heartbeat-interval=abc        | 2 | invalid value "abc" for flag -heartbeat-interval: parse error
             --pre-vote=maybe                | 2 | invalid boolean value "maybe" for -pre-vote: parse error

@@ -71,6 +71,55 @@ class SettingsTest {
                 .containsExactly("unrecognized environment variable ETCD_ROOT_PASSWORD");
     }
 
+    @Test
+    void namesTheSuccessorOfAnExperimentalVariableOrKey(@TempDir Path folder) throws IOException {
+        assertThat(of(Map.of(), Map.of("ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME", "2s"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .endsWith("; use --corrupt-check-time");
+        assertThat(ofFile(folder, "experimental-stop-grpc-service-on-defrag: true")
+                        .warnings())
+                .singleElement()
+                .asString()
+                .endsWith("; use --feature-gates=StopGRPCServiceOnDefrag=true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_LOG_LEVEL, debug",
+        "ETCD_SNAPSHOT_COUNT, 5000",
+        "ETCD_SNAPSHOT_COUNT, ''",
+        "ETCD_PRE_VOTE, false",
+        "ETCD_BACKUP_INTERVAL, 3h",
+        "ETCD_AUTO_COMPACTION_RETENTION, 1h",
+        "ETCD_INITIAL_CLUSTER_STATE, existing",
+        "ETCD_LISTEN_PEER_URLS, http://127.0.0.1:1",
+        "ETCD_INITIAL_CLUSTER, default=http://localhost:2380",
+        "QUORATE_STORAGE, h2"
+    })
+    void dropsACarriageReturnAfterAValueWithASyntax(String variable, String value) {
+        Settings plain = of(Map.of(), Map.of(variable, value));
+        Settings windows = of(Map.of(), Map.of(variable, value + "\r"));
+
+        assertThat(windows.process()).isEqualTo(plain.process());
+        assertThat(windows.member()).isEqualTo(plain.member());
+        assertThat(windows.warnings()).isEqualTo(plain.warnings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ETCD_NAME, name", "ETCD_DATA_DIR, data-dir", "ETCD_DISCOVERY_PASSWORD, discovery-password"})
+    void keepsACarriageReturnAfterFreeTextAndWarns(String variable, String flag) {
+        Settings settings = of(Map.of(), Map.of(variable, "tulip\r"));
+
+        assertThat(settings.get(flag)).isEqualTo("tulip\r");
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .contains(variable, "carriage return")
+                .doesNotContain("tulip");
+    }
+
     /** Many container images set it. */
     @Test
     void ignoresTheVariableOfTheVersion() {

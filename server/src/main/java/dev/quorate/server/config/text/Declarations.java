@@ -62,6 +62,23 @@ public final class Declarations {
         return settings.get(name);
     }
 
+    /**
+     * Returns the end of a message about an unknown flag. It names the successor of an experimental flag of etcd 3.5 or
+     * 3.6, and is empty for other flags.
+     */
+    public String adviceFor(String unknown) {
+        if (!unknown.startsWith("experimental-")) {
+            return "";
+        }
+        String name = unknown.substring("experimental-".length()).replace("catch-up", "catchup");
+        for (FeatureGate gate : FeatureGate.values()) {
+            if (gate.text().equalsIgnoreCase(name.replaceAll("^enable-|-enabled$|-", ""))) {
+                return "; use --feature-gates=" + gate.text() + "=true";
+            }
+        }
+        return settings.containsKey(name) ? "; use --" + name : "";
+    }
+
     /** Returns a setting that is known to exist. */
     public Setting get(String name) {
         return Objects.requireNonNull(settings.get(name), name);

@@ -26,9 +26,11 @@ public final class FileSettings {
     private final Map<String, Setting> byKey = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, String> values = new LinkedHashMap<>();
+    private final Declarations declared;
     private final List<String> warnings;
 
     private FileSettings(Declarations declared, List<String> warnings) {
+        this.declared = declared;
         this.warnings = warnings;
         for (Setting setting : declared.all()) {
             byKey.put(setting.key(), setting);
@@ -89,7 +91,8 @@ public final class FileSettings {
             } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
                 throw new InvalidSettingException(key + " in the configuration file must be a section");
             } else { // etcd ignores it, so files with keys of other versions must start
-                warnings.add("unknown key " + key + " in the configuration file" + place(key) + " is ignored");
+                warnings.add("unknown key " + key + " in the configuration file" + place(key) + " is ignored"
+                        + declared.adviceFor(key));
             }
         });
     }
