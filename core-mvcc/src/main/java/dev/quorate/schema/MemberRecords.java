@@ -6,11 +6,18 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.text.JsonWriter;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encoding of members as JSON, in bucket {@code members}, in configuration changes and in responses to other members.
+ *
+ * <p>Two fields are not in etcd, which ignores them. {@code started} marks a member that has published itself without
+ * client URLs. {@code maxLearners} is the limit of the member that has proposed a learner.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/membership/member.go}, {@code cluster.go}.
  */
@@ -58,6 +65,47 @@ public final class MemberRecords {
      */
     public static Bytes encode(Member member) {
         return fields(member).toBytes();
+    }
+
+    /** Encodes a member, with the mark that {@link #hasStarted} reads. */
+    public static Bytes encode(Member member, boolean started) {
+        return fields(member, started).toBytes();
+    }
+
+    /** Returns whether the member in the JSON has published itself, with or without client URLs. */
+    public static boolean hasStarted(Bytes json) {
+        JsonReader mark = field(json, "started");
+        return (mark != null && mark.bool()) || !decode(json).clientUrls().isEmpty();
+    }
+
+    /** Returns the members of a list that have published themselves. */
+    public static Set<Long> startedIds(Bytes json) {
+        return JsonReader.elements(json).stream()
+                .filter(MemberRecords::hasStarted)
+                .map(member -> decode(member).id())
+                .collect(Collectors.toSet());
+    }
+
+    /** Encodes the context of a change that adds a learner, with the limit by which all members decide on it. */
+    public static Bytes encodeLearner(Member learner, int learnersMax) {
+        return fields(learner).number("maxLearners", learnersMax).toBytes();
+    }
+
+    /** Returns the limit of learners in the context of a change; empty if etcd or an older release wrote it. */
+    public static OptionalInt learnersMax(Bytes json) {
+        JsonReader limit = field(json, "maxLearners");
+        return limit == null ? OptionalInt.empty() : OptionalInt.of((int) limit.number());
+    }
+
+    private static @Nullable JsonReader field(Bytes json, String name) {
+        JsonReader reader = new JsonReader(json);
+        while (reader.next()) {
+            if (reader.name().equals(name)) {
+                return reader;
+            }
+            reader.skip();
+        }
+        return null;
     }
 
     /**
@@ -129,8 +177,18 @@ public final class MemberRecords {
      * @return the JSON, with the trailing newline that etcd sends
      */
     public static Bytes encodeAll(Collection<Member> members) {
-        return Bytes.utf8(
-                members.stream().map(member -> fields(member).toText()).collect(Collectors.joining(",", "[", "]\n")));
+        return encodeAll(members, id -> false);
+    }
+
+    /** Encodes the member list, with the mark that {@link #startedIds} reads. */
+    public static Bytes encodeAll(Collection<Member> members, LongPredicate started) {
+        return Bytes.utf8(members.stream()
+                .map(member -> fields(member, started.test(member.id())).toText())
+                .collect(Collectors.joining(",", "[", "]\n")));
+    }
+
+    private static JsonWriter fields(Member member, boolean started) {
+        return started && member.clientUrls().isEmpty() ? fields(member).bool("started", true) : fields(member);
     }
 
     private static JsonWriter fields(Member member) {

@@ -39,7 +39,7 @@ public final class MembershipApplier {
     private String clusterVersion;
 
     /**
-     * @param learnersMax maximum number of learners
+     * @param learnersMax maximum number of learners for entries without a limit of their own, as etcd writes them
      * @param onRemoved called when this member has applied its own removal
      */
     public MembershipApplier(
@@ -92,9 +92,14 @@ public final class MembershipApplier {
         if (entry.type() != EntryType.CONF_CHANGE) {
             throw new IllegalStateException("entry " + entry.index() + " has the unsupported type " + entry.type());
         }
-        MembershipChange change = decode(ConfChange.decode(entry.data()), entry.index());
+        ConfChange proposed = ConfChange.decode(entry.data());
+        MembershipChange change = decode(proposed, entry.index());
         try {
-            membership.check(change, learnersMax);
+            membership.check(
+                    change,
+                    change instanceof MembershipChange.Add
+                            ? MemberRecords.learnersMax(proposed.context()).orElse(learnersMax)
+                            : learnersMax);
         } catch (EtcdException e) {
             LOG.atError().addKeyValue("error", e.getMessage()).log("Validation on configuration change failed");
             return new Outcome(entry.index(), membership.members(), e);

@@ -50,6 +50,7 @@ final class MembershipChanges {
     private final ApplyCatchUp catchUp;
     private final long memberId;
     private final boolean strict;
+    private final int learnersMax;
 
     MembershipChanges(Membership membership, Replication replication, AsyncDelays delays, MemberSettings settings) {
         this.membership = membership;
@@ -60,6 +61,7 @@ final class MembershipChanges {
         this.delays = delays;
         this.memberId = settings.memberId();
         this.strict = settings.config().cluster().strictReconfigCheck();
+        this.learnersMax = settings.config().cluster().learnersMax();
     }
 
     CompletableFuture<List<Member>> add(Member member) {
@@ -69,7 +71,9 @@ final class MembershipChanges {
                 : propose(
                         member.learner() ? ConfChange.Type.ADD_LEARNER_NODE : ConfChange.Type.ADD_NODE,
                         member.id(),
-                        MemberRecords.encode(member));
+                        member.learner()
+                                ? MemberRecords.encodeLearner(member, learnersMax)
+                                : MemberRecords.encode(member));
     }
 
     private @Nullable EtcdException validateAdd(Member member) {

@@ -14,6 +14,7 @@ import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.MemberAddResponse;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.schema.MemberRecords;
@@ -79,6 +80,25 @@ class ClusterServiceTest {
         get(cluster.memberAdd(List.of("http://l:1"), true));
         fails(cluster.memberAdd(List.of("http://l:2"), true), EtcdError.TOO_MANY_LEARNERS);
         assertThat(test.log.rejectedConfChanges).hasSize(2);
+    }
+
+    @Test
+    void decidesOnALearnerByTheLimitOfItsProposerOrElseByItsOwn() {
+        cluster(voter(1), learner(2));
+        applyAddition(3, MemberRecords.encode(learner(3))); // as etcd proposes it
+        applyAddition(4, MemberRecords.encodeLearner(learner(4), 2));
+        assertThat(test.membership().members()).extracting(Member::id).containsExactly(1L, 2L, 4L);
+
+        test.close();
+        test = new TestMember(config -> config.withCluster(own -> own.withLearnersMax(5)), voter(1), learner(2));
+        test.log.lead(1);
+        applyAddition(3, MemberRecords.encodeLearner(learner(3), 1));
+        applyAddition(4, MemberRecords.encode(learner(4)));
+        assertThat(test.membership().members()).extracting(Member::id).containsExactly(1L, 2L, 4L);
+    }
+
+    private void applyAddition(long id, Bytes context) {
+        test.log.changeMembership(new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, id, context), reason -> {});
     }
 
     @Test
