@@ -123,7 +123,8 @@ final class FollowerSteps implements RoleSteps {
             throw new IllegalStateException("this member has committed entry " + committed + " of term " + own
                     + ", but the leader has entry " + index + " of term " + term
                     + ": the data of this member contains writes that the cluster has not accepted."
-                    + " Remove the member from the cluster, delete its data directory and add it again");
+                    + " Move its data directory aside, as it may have the only copy of them. Then remove the member"
+                    + " from the cluster, and add it again");
         }
     }
 

@@ -142,7 +142,8 @@ final class LogView {
         }
         if (index > lastIndex()) {
             throw new IllegalStateException("entry " + index + " is committed, but the log ends at " + lastIndex()
-                    + ": was it corrupted, truncated or lost?");
+                    + ": the data directory of this member was emptied, cut short or set back."
+                    + " Remove the member from the cluster, and add it again with an empty data directory");
         }
         committed = index;
     }

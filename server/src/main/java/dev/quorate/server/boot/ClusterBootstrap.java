@@ -59,15 +59,27 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     private static ClusterBootstrap ofNew(MemberConfig config, RemoteMembers others) {
         ClusterBootstrap newCluster = ofNew(config);
         long self = newCluster.identity.memberId();
-        Optional<RemoteMembers.Found> found =
-                others.find(urlsOfOthers(newCluster.known, self), RemoteMembers.OPTIONAL_TIMEOUT_NANOS);
-        boolean known = found.stream()
-                .flatMap(answer -> answer.members().stream())
-                .anyMatch(member -> member.id() == self && !member.clientUrls().isEmpty());
-        if (known) {
-            throw new BootException("member " + Long.toHexString(self) + " has already been bootstrapped");
+        for (Member other : newCluster.known) {
+            if (other.id() != self) {
+                others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
+                        .ifPresent(found -> newCluster.checkIsNew(config, found));
+            }
         }
         return newCluster;
+    }
+
+    private void checkIsNew(MemberConfig config, RemoteMembers.Found found) {
+        Admission.refuseIfStarted(identity.memberId(), found.started());
+        List<String> ownUrls = byName(known, config.name()).peerUrls();
+        for (Member member : found.members()) {
+            if (found.clusterId() == identity.clusterId()
+                    && member.id() != identity.memberId()
+                    && member.peerUrls().equals(ownUrls)) {
+                Admission.refuseIfStarted(member.id(), found.started());
+                throw new BootException("member " + Long.toHexString(member.id()) + " was added to a running cluster"
+                        + " with the peer URL " + ownUrls.get(0) + ": start it with initial-cluster-state=existing");
+            }
+        }
     }
 
     private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others) {
@@ -88,6 +100,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         }
         List<Member> matched = match(configured, found);
         Member self = byName(matched, config.name());
+        Admission.refuseIfStarted(self.id(), found.started());
         others.checkVersion(found.members().stream()
                 .filter(member -> member.id() != self.id())
                 .toList());
@@ -138,7 +151,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         }
     }
 
-    static void checkLearners(MemberConfig config, List<Member> members) {
+    private static void checkLearners(MemberConfig config, List<Member> members) {
         if (members.stream().filter(Member::learner).count() > config.cluster().learnersMax()) {
             throw new BootException("membership: too many learner members in cluster");
         }

@@ -22,6 +22,7 @@ import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -80,8 +81,8 @@ final class RemoteMembers {
         this.requestNanos = requestNanos;
     }
 
-    /** A cluster in the view of one of its members; sorted by member id. */
-    record Found(long clusterId, List<Member> members) {
+    /** A cluster in the view of one of its members; sorted by member id, with the ids of those that have started. */
+    record Found(long clusterId, List<Member> members, Set<Long> started) {
         /** Returns the text that etcd logs. */
         @Override
         public String toString() {
@@ -128,7 +129,8 @@ final class RemoteMembers {
                             answer.get().clusterId(),
                             MemberRecords.decodeList(answer.get().body()).stream()
                                     .sorted((some, other) -> Long.compareUnsigned(some.id(), other.id()))
-                                    .toList()));
+                                    .toList(),
+                            MemberRecords.startedIds(answer.get().body())));
                 } catch (IllegalArgumentException e) {
                     LOG.atWarn()
                             .addKeyValue("address", url)

@@ -167,7 +167,9 @@ public final class RunningMember implements AutoCloseable {
         } catch (ExecutionException e) {
             close();
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw cause instanceof BootException reason ? reason : new BootException(FailureText.withRemedy(cause), cause);
+            throw cause instanceof BootException reason
+                    ? reason
+                    : new BootException(FailureText.withRemedy(cause), cause);
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
@@ -327,7 +329,7 @@ public final class RunningMember implements AutoCloseable {
             RestoredHashes.check(stored, restored, remote);
             steps.completed("check for corruption");
         }
-        RaftNode node = startRaft(stored, start, assembly, StoredMember.logLimits(config, memory), threads);
+        RaftNode node = startRaft(stored, start, assembly, ports, threads);
         restored.join(node);
         restored.requireForReadiness(clients::areOpen);
         restored.stallDetector().watch("raft_ticks", threads.ticks());
@@ -436,12 +438,10 @@ public final class RunningMember implements AutoCloseable {
     }
 
     private RaftBootstrap prepareLog(StoredMember stored, Member restored, Peers peers, boolean reachable) {
-        List<dev.quorate.api.model.Member> members =
-                Membership.restore(stored.engine()).members();
-        ClusterBootstrap.checkLearners(config, members);
+        Membership membership = Membership.restore(stored.engine());
         RaftBootstrap start = stored.raftBootstrap(
                 restored.restoredIndex(), restored.stateMachine().confState());
-        List<dev.quorate.api.model.Member> others = stored.initialPeers(members);
+        List<dev.quorate.api.model.Member> others = stored.initialPeers(membership.members());
         if (!reachable && !others.isEmpty()) {
             throw new BootException("no other member can be reached: "
                     + (config.peers().listenUrls().isEmpty()
@@ -449,6 +449,8 @@ public final class RunningMember implements AutoCloseable {
                             : "no peer transport is on the class path"
                                     + PeerTransports.remedy(config.peers().transport())));
         }
+        restored.reportAsStarted(Admission.startedWithoutMark(
+                membership, start.log(), !config.clients().publishedUrls().isEmpty()));
         others.forEach(other -> peers.transport().addPeer(other.id(), other.peerUrls()));
         LOG.atInfo()
                 .addKeyValue(
@@ -460,7 +462,11 @@ public final class RunningMember implements AutoCloseable {
     }
 
     private RaftNode startRaft(
-            StoredMember stored, RaftBootstrap start, MemberAssembly assembly, LogLimits limits, Threads threads) {
+            StoredMember stored,
+            RaftBootstrap start,
+            MemberAssembly assembly,
+            MemberAssembly.Ports ports,
+            Threads threads) {
         Member restored = assembly.member();
         parts.own(clients); // closed after the Raft node, which fails pending calls: clients then get an error
         AutoCloseable dispatcher = threads.start("quorate-watch", restored.watchDispatcher());
@@ -475,7 +481,13 @@ public final class RunningMember implements AutoCloseable {
             }
             V2Filter state = new V2Filter(restored.stateMachine(), v2.mayBeDiscarded(), faults);
             peerPorts.close();
-            return parts.own(assembly.startRaft(start.log(), log, limits, state));
+            CompletableFuture<Void> admission = Admission.await(
+                    stored.identity().memberId(),
+                    start.membersBeforeFirstElection(),
+                    ports.peers(),
+                    ports.environment());
+            LogLimits limits = StoredMember.logLimits(config, memory);
+            return parts.own(assembly.startRaft(start.log(), log, limits, state, admission));
         } catch (IOException e) {
             throw new BootException(FailureText.withRemedy(e), e);
         }

@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
@@ -84,6 +85,16 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
         entries.addAll(forced);
         HardState state = new HardState(term, content.state().vote(), commit + forced.size());
         return new RaftBootstrap(new StoredLog(state, content.snapshot(), entries), forced);
+    }
+
+    /**
+     * Returns the initial members if the log has only the entries that create a cluster, and otherwise none. These
+     * entries have term 1; a member is in a later term from its first vote or leader on.
+     */
+    public Set<Long> membersBeforeFirstElection() {
+        return log.state().term() == 1 && log.snapshot().index() == 0
+                ? members(0, ConfState.EMPTY, log.entries())
+                : Set.of();
     }
 
     private static SortedSet<Long> members(long applied, ConfState confState, List<Entry> entries) {

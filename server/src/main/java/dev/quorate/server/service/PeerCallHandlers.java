@@ -20,6 +20,7 @@ import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.PeerErrorMessages;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,6 +42,7 @@ public final class PeerCallHandlers {
 
     private final Membership membership;
     private volatile @Nullable HandlerServices handlerServices;
+    private volatile Set<Long> alsoStarted = Set.of();
 
     /**
      * Services that the handlers use.
@@ -60,7 +62,7 @@ public final class PeerCallHandlers {
 
     public PeerCallHandlers(Membership membership, PeerCalls calls) {
         this.membership = membership;
-        calls.handle(PeerCallNames.MEMBERS, request -> completed(MemberRecords.encodeAll(membership.members())));
+        calls.handle(PeerCallNames.MEMBERS, request -> serve(this::members));
         calls.handle(PeerCallNames.VERSION, request -> completed(versions().encode()));
         calls.handle(PeerCallNames.PROMOTE, request -> serve(services -> promote(services, request)));
         calls.handle(PeerCallNames.PROMOTE_AS, request -> serve(services -> promoteAs(services, request)));
@@ -74,6 +76,19 @@ public final class PeerCallHandlers {
     /** Starts to handle calls that need the services. */
     public void start(HandlerServices available) {
         handlerServices = available;
+    }
+
+    /** Reports these members as started, beside those that the store marks so. */
+    public void reportAsStarted(Set<Long> ids) {
+        alsoStarted = ids;
+    }
+
+    /** Waits for the replay of the log, since a member with an empty directory trusts the answer. */
+    private CompletableFuture<Bytes> members(HandlerServices services) {
+        return afterCatchUp(
+                services,
+                () -> completed(MemberRecords.encodeAll(
+                        membership.members(), id -> membership.hasStarted(id) || alsoStarted.contains(id))));
     }
 
     private VersionsRecord versions() {

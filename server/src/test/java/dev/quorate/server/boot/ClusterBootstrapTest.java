@@ -25,6 +25,7 @@ class ClusterBootstrapTest {
     private static final long CLUSTER = 0x258572a3907ef252L;
     private static final String A_URL = "http://127.0.0.1:22380";
     private static final String B_URL = "http://127.0.0.1:22480";
+    private static final String C_URL = "http://127.0.0.1:22580";
 
     private final ScriptedPeers peers = new ScriptedPeers();
 
@@ -96,7 +97,21 @@ class ClusterBootstrapTest {
                 CLUSTER,
                 "[{\"id\":8634260996663806492,\"peerURLs\":[\"" + B_URL
                         + "\"],\"name\":\"b\",\"clientURLs\":[\"http://127.0.0.1:22479\"]}]");
-        refuses(member("b", B_URL, THREE), "member 77d30ea154280a1c has already been bootstrapped");
+        refusesAsStarted(member("b", B_URL, THREE));
+    }
+
+    @Test
+    void refusesAMemberThatOnlyTheLastPeerKnowsAsStarted() {
+        String b = "[{\"id\":8634260996663806492,\"peerURLs\":[\"" + B_URL + "\"],\"name\":\"b\"";
+        peers.answer(A_URL, PeerCallNames.MEMBERS, CLUSTER, b + "}]")
+                .answer(C_URL, PeerCallNames.MEMBERS, CLUSTER, b + ",\"started\":true}]");
+        refusesAsStarted(member("b", B_URL, THREE));
+    }
+
+    private void refusesAsStarted(MemberConfig config) {
+        assertThatThrownBy(() -> found(config))
+                .isInstanceOf(BootException.class)
+                .hasMessageStartingWith("member 77d30ea154280a1c has already been bootstrapped");
     }
 
     @Test
@@ -107,7 +122,7 @@ class ClusterBootstrapTest {
                 CLUSTER,
                 "[{\"id\":8634260996663806492,\"peerURLs\":[\"" + B_URL + "\"],\"name\":\"b\"}]");
         assertThat(found(member("b", B_URL, THREE)).identity().memberId()).isEqualTo(B);
-        assertThat(peers.asked).containsExactly(A_URL + " members");
+        assertThat(peers.asked).containsExactly(A_URL + " members", C_URL + " members");
     }
 
     @Test

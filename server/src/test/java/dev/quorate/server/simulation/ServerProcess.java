@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,8 @@ final class ServerProcess extends SimulatedProcess {
         StoredLog content = new StoredLog(disk.state(), disk.mark(), disk.entries());
         SimulatedLog log = new SimulatedLog(this, disk, world, world.rules());
         try {
-            RaftNode started = assembly.startRaft(content, log, settings.limits(), applied);
+            RaftNode started = assembly.startRaft(
+                    content, log, settings.limits(), applied, CompletableFuture.completedFuture(null));
             node = started;
             restored.join(started);
             restored.publish();

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
+import dev.quorate.membership.VersionDecision;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.PeerCallNames;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
+import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.datadir.V2Entry;
+import dev.quorate.server.runtime.Environment;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * Keeps a member that has lost its data directory out of Raft.
+ *
+ * <p>Such a member derives its former id from its settings, but has forgotten its votes and the writes that it
+ * confirmed. Only its peers can tell it from a new member, and they may start later. So a member of a new cluster asks
+ * each peer that appears, and takes part in Raft once enough of them for a majority have answered that it has never
+ * started. No election could succeed earlier. Thread-safe.
+ */
+final class Admission {
+    private static final Logger LOG = Logs.of(Admission.class);
+    private static final long POLL_MILLIS = 10;
+    private static final long RETRY_MILLIS = 100;
+
+    private final long self;
+    private final int answersNeeded;
+    private final Peers peers;
+    private final Environment environment;
+    private final Set<Long> answered = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> admitted = new CompletableFuture<>();
+
+    private Admission(long self, int answersNeeded, Peers peers, Environment environment) {
+        this.self = self;
+        this.answersNeeded = answersNeeded;
+        this.peers = peers;
+        this.environment = environment;
+    }
+
+    /**
+     * Begins to ask the peers. A refusal fails the member.
+     *
+     * @param members the initial members; empty if this member has been in an election
+     * @return completes when the member may take part in Raft
+     */
+    static CompletableFuture<Void> await(long self, Set<Long> members, Peers peers, Environment environment) {
+        if (members.size() < 2) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Admission admission = new Admission(self, members.size() / 2, peers, environment);
+        LOG.atInfo()
+                .addKeyValue("local-member-id", Long.toHexString(self))
+                .addKeyValue("peers-needed", admission.answersNeeded)
+                .log("waiting for peers to confirm that this member is new");
+        members.stream().filter(id -> id != self).forEach(id -> admission.ask(id, new AtomicBoolean()));
+        return admission.admitted;
+    }
+
+    /**
+     * Refuses a member without data that its cluster knows as started. The message begins with that of etcd.
+     *
+     * @throws BootException if {@code started} contains the member
+     */
+    static void refuseIfStarted(long id, Set<Long> started) {
+        if (started.contains(id)) {
+            throw new BootException("member " + Long.toHexString(id) + " has already been bootstrapped, but its data"
+                    + " directory is empty or new. Start it on its former directory. If that is lost, remove the member"
+                    + " from the cluster, add it again, and start it on an empty directory with"
+                    + " initial-cluster-state=existing");
+        }
+    }
+
+    /**
+     * Returns members that have started although the store may not mark them so.
+     *
+     * @param servesClients whether this member has client URLs
+     */
+    static Set<Long> startedWithoutMark(Membership stored, StoredLog log, boolean servesClients) {
+        Set<Long> ids = new HashSet<>();
+        // The commit index in the log lags, so the last publication may not be applied before a leader is elected.
+        for (Entry entry : log.entries()) {
+            if (entry.index() > log.state().commit()
+                    && entry.type() == EntryType.NORMAL
+                    && V2Entry.of(entry) == null
+                    && Commands.decode(entry.data()).command() instanceof Command.ClusterMemberAttrSet published) {
+                ids.add(published.memberId());
+            }
+        }
+        // Older releases wrote no mark. A leader decides the cluster version only after all members have answered it.
+        String version = stored.clusterVersion();
+        if (!servesClients && !version.isEmpty() && !version.equals(VersionDecision.MIN_CLUSTER_VERSION.toString())) {
+            stored.members().stream()
+                    .filter(member -> !member.name().isEmpty())
+                    .map(Member::id)
+                    .forEach(ids::add);
+        }
+        return ids;
+    }
+
+    private void ask(long peer, AtomicBoolean failureLogged) {
+        if (admitted.isDone()) {
+            return;
+        }
+        if (peers.transport().connectedNanos(peer) < 0) {
+            later(POLL_MILLIS, () -> ask(peer, failureLogged));
+            return;
+        }
+        peers.calls()
+                .call(peer, PeerCallNames.MEMBERS, Bytes.EMPTY, RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                .thenApply(MemberRecords::startedIds)
+                .whenComplete((started, failure) -> {
+                    if (failure == null) {
+                        later(0, () -> decide(peer, started));
+                        return;
+                    }
+                    if (!failureLogged.getAndSet(true)) {
+                        LOG.atInfo()
+                                .addKeyValue("remote-peer-id", Long.toHexString(peer))
+                                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
+                                .log("failed to ask a peer whether this member is new; retrying");
+                    }
+                    later(RETRY_MILLIS, () -> ask(peer, failureLogged));
+                });
+    }
+
+    /** Runs on the timer thread. A late answer is ignored: by then this member may have published itself. */
+    private void decide(long peer, Set<Long> started) {
+        if (admitted.isDone()) {
+            return;
+        }
+        try {
+            refuseIfStarted(self, started);
+        } catch (BootException refusal) {
+            admitted.completeExceptionally(refusal);
+            environment.faults().fail(refusal);
+            return;
+        }
+        answered.add(peer);
+        if (answered.size() >= answersNeeded) {
+            admitted.complete(null);
+        }
+    }
+
+    private void later(long millis, Runnable task) {
+        try {
+            environment.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            admitted.cancel(false);
+        }
+    }
+}
