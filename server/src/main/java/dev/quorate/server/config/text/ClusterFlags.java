@@ -36,7 +36,8 @@ final class ClusterFlags {
                         in.flag("strict-reconfig-check", "Refuse changes of the membership that could cost the quorum.")
                                 .bool(now.strictReconfigCheck()))
                 .withLearnersMax(
-                        in.flag("max-learners", "Maximum number of learners.").number(now.learnersMax()))
+                        in.flag("max-learners", "Maximum number of learners, for additions that this member receives.")
+                                .number(now.learnersMax()))
                 .withDiscovery(discovery(in, now.discovery()));
         ConfigRules.refuseIf(
                 members.isGiven() && ConfigRules.sources(cluster.discovery()) > 0, ConfigRules.SEVERAL_SOURCES);
