@@ -12,9 +12,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +28,8 @@ final class DirectCall extends ServerCall<Bytes, Bytes> implements ChannelFuture
     private final Http2Stream stream;
     private Listener<Bytes> listener = NOBODY;
     private @Nullable Bytes response;
-    private @Nullable Future<?> deadline;
     private boolean closed;
     private boolean cancelled;
-    private boolean expired;
 
     @SuppressWarnings("unchecked") // the methods of UnaryCall.TYPE pass bytes
     DirectCall(ServerMethodDefinition<?, ?> method, InboundCalls calls, Http2Stream stream) {
@@ -56,21 +52,10 @@ final class DirectCall extends ServerCall<Bytes, Bytes> implements ChannelFuture
         if (!closed) {
             listener.onMessage(Bytes.wrap(request));
         }
-        if (!closed && head.timeoutNanos() > 0) {
-            deadline = calls.loop().schedule(this::expire, head.timeoutNanos(), TimeUnit.NANOSECONDS);
-        }
     }
 
-    private void expire() {
-        expired = true;
-        calls.streamOf(stream).reset(Http2Error.CANCEL);
-    }
-
-    /** Called when the stream is closed or refused. */
-    void streamEnded() {
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
+    /** Called when the stream is closed or refused, or has reached its deadline. */
+    void streamEnded(boolean expired) {
         if (closed) {
             return;
         }

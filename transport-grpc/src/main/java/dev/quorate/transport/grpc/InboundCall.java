@@ -6,10 +6,13 @@ import dev.quorate.api.memory.RequestMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,12 @@ final class InboundCall extends RequestMemory.Claim {
     /** Null if gRPC serves the call. */
     @Nullable
     DirectCall direct;
+
+    /** Time limit of a call that began as a direct one, until its timer starts; not positive if there is none. */
+    long timeoutNanos;
+
+    private @Nullable Future<?> timer;
+    private boolean expired;
 
     private final InboundCalls calls;
     private final Http2Stream stream;
@@ -105,6 +114,19 @@ final class InboundCall extends RequestMemory.Claim {
 
     boolean isOpen() {
         return open;
+    }
+
+    /** Called after each read of frames of this call. The deadline counts from the read that brought the headers. */
+    void startTimer() {
+        if (open && timeoutNanos > 0) {
+            timer = calls.loop().schedule(this::expire, timeoutNanos, TimeUnit.NANOSECONDS);
+            timeoutNanos = 0;
+        }
+    }
+
+    private void expire() {
+        expired = true;
+        stream().reset(Http2Error.CANCEL);
     }
 
     /** Moves a call with several requests to the share for connections, and returns whether there is room. */
@@ -300,8 +322,11 @@ final class InboundCall extends RequestMemory.Claim {
         waiting = null;
         close();
         calls.connection().releaseForStream(streamBytes);
+        if (timer != null) {
+            timer.cancel(false);
+        }
         if (direct != null) {
-            direct.streamEnded();
+            direct.streamEnded(expired);
         }
     }
 }

@@ -115,6 +115,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         }
         for (int i = 0; i < justRead.size(); i++) {
             justRead.get(i).settle(); // most have got their request with their headers
+            justRead.get(i).startTimer();
         }
         justRead.clear();
     }
@@ -200,6 +201,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
             startInGrpc(call, streamId, headers, endOfStream);
         } else {
             call.head = head;
+            call.timeoutNanos = head.timeoutNanos();
         }
     }
 
@@ -231,6 +233,7 @@ final class InboundCalls extends Http2FrameListenerDecorator {
                         || !DirectCall.isOneMessage(data)
                         || http2.connection().goAwaySent())) {
             call.head = null;
+            call.timeoutNanos = 0; // gRPC keeps the time, unless the timer runs already
             startInGrpc(call, streamId, head.headers(), false);
         }
         if (call.isOpen()) {

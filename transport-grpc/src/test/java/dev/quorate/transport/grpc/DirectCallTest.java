@@ -106,6 +106,19 @@ class DirectCallTest {
 
     @ParameterizedTest
     @EnumSource
+    void countsTheDeadlineFromTheHeaders(Route route) throws Exception {
+        client.open(1, headers(route).add("grpc-timeout", "50m"));
+
+        assertThat(client.next(Http2FrameTypes.RST_STREAM).stream()).isEqualTo(1);
+
+        client.write(Http2FrameTypes.DATA, Http2Flags.END_STREAM, 1, FrameClient.framed());
+        client.write(Http2FrameTypes.PING, 0, 0, new byte[8]);
+        client.next(Http2FrameTypes.PING);
+        assertThat(unanswered).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void cancelsTheWorkOfACallThatIsResetOrLosesItsConnection(Route route) throws Exception {
         client.call(1, headers(route));
         client.call(3, headers(route));
