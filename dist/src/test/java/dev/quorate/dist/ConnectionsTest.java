@@ -59,7 +59,7 @@ class ConnectionsTest {
     }
 
     @Test
-    void keepsTheLimitsOfTheFirstSettingsForHttpRequests() throws IOException {
+    void statesItsLimitsToClientsOfHttpPages() throws IOException {
         String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
         String getVersion = "\0\0\17\1\5\0\0\0\1" + "\202\206\4\10/version\1\1x";
         List<Map<Integer, Integer>> received = new ArrayList<>();
@@ -80,7 +80,7 @@ class ConnectionsTest {
         }
 
         assertThat(received)
-                .hasSize(2)
+                .hasSize(1)
                 .allSatisfy(settings ->
                         assertThat(settings).containsEntry(3, STREAMS_MAX).containsEntry(6, 1 << 20));
     }

@@ -108,7 +108,7 @@ record TlsClient(@Nullable TestCertificate certificate, String version, String s
         }
     }
 
-    private SSLContext context() throws IOException {
+    SSLContext context() throws IOException {
         KeyManager[] keys = {};
         if (certificate != null) {
             TlsFiles files = new TlsFiles(

@@ -43,11 +43,16 @@ record CallGuard(FaultHandler faults) {
 
     /** Closes a connection after its handler has thrown an exception. */
     void failed(ChannelHandlerContext connection, Throwable cause) {
+        report(cause);
+        connection.close();
+    }
+
+    /** Stops the member if the cause is an {@link Error}. */
+    void report(Throwable cause) {
         Throwable root = cause.getCause() instanceof Error error ? error : cause; // decoders of Netty wrap errors
         if (root instanceof Error && !isLackOfDirectMemory(root)) {
             faults.fail(root);
         }
-        connection.close();
     }
 
     /**

@@ -10,13 +10,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The HTTP/2 stream of a call, for two things that gRPC does not offer: writing a part of a message, and discarding
+ * The HTTP/2 stream of a call or a page, for what gRPC does not offer: writing a part of a message, and discarding
  * unsent messages. Confined to the event loop of the connection.
  */
 record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
@@ -35,16 +36,58 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
 
     /** Queues DATA frames. The future completes when they are written to the socket. */
     ChannelFuture write(ByteBuf data) {
+        if (!hasSentHeaders()) { // a direct call
+            write(ResponseFrames.headers());
+        }
+        return write(data, false);
+    }
+
+    ChannelFuture write(ByteBuf data, boolean endOfStream) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
-        Http2Stream stream = http2.connection().stream(id);
-        if (context == null || stream == null) {
+        if (context == null || http2.connection().stream(id) == null) {
             data.release();
             return channel.newFailedFuture(new ClosedChannelException());
         }
-        if (!stream.isHeadersSent()) { // a direct call
-            http2.encoder().writeHeaders(context, id, ResponseFrames.headers(), 0, false, context.newPromise());
+        return http2.encoder().writeData(context, id, data, 0, endOfStream, context.newPromise());
+    }
+
+    void write(Http2Headers headers) {
+        ChannelHandlerContext context = channel.pipeline().context(http2);
+        if (context != null && http2.connection().stream(id) != null) {
+            http2.encoder().writeHeaders(context, id, headers, 0, false, context.newPromise());
         }
-        return http2.encoder().writeData(context, id, data, 0, false, context.newPromise());
+    }
+
+    boolean hasSentHeaders() {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream == null || stream.isHeadersSent();
+    }
+
+    boolean hasSentAll() {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream == null || !stream.state().localSideOpen();
+    }
+
+    /** Returns bytes of the request to the flow-control window of the client. */
+    void consume(int bytes) throws Http2Exception {
+        http2.decoder().flowController().consumeBytes(http2.connection().stream(id), bytes);
+    }
+
+    /** Ends the stream of a client that does not read, or its connection if only that frees the memory. */
+    void drop() {
+        if (waitsForSocket()) {
+            ClientConnections.abort(channel);
+            return;
+        }
+        ChannelFuture sent = reset(Http2Error.REFUSED_STREAM);
+        if (!sent.isDone()) { // frames in the buffer of the socket keep their whole response in memory
+            Runnable check = () -> {
+                if (!sent.isDone()) {
+                    ClientConnections.abort(channel);
+                }
+            };
+            channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
+        }
     }
 
     /**

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.local.LocalAddress;
@@ -70,15 +71,30 @@ final class HttpRelay implements HttpSide {
         Channel client = context.channel();
         FromClient fromClient = new FromClient(client, http2 ? null : new HeaderTimeout(client), guard);
         context.pipeline().addAfter(context.name(), null, fromClient);
-        start().whenCompleteAsync(
-                        (running, failure) -> {
-                            if (failure == null) {
-                                connect(fromClient, http2);
-                            } else {
-                                guard.failed(context, failure);
-                            }
-                        },
-                        client.eventLoop());
+        Bootstrap relayed = bootstrap(client, new FromEndpoint(client, fromClient.headers, guard))
+                .attr(CALLS, ClientConnections.callsOf(client))
+                .attr(ABORT, () -> ClientConnections.abort(client));
+        connect(client, relayed, http2 ? address + HttpEndpoint.HTTP2_SUFFIX : address, connection -> {
+            if (connection == null) {
+                client.close();
+            } else {
+                fromClient.connected(connection);
+            }
+        });
+    }
+
+    /**
+     * Opens a connection of HTTP/1.1 to the endpoint, for one stream of a client.
+     *
+     * @param abort ends the stream; called on any thread
+     * @param then gets the connection, or null if the endpoint is not running
+     */
+    void connect(Channel client, ChannelHandler handler, Runnable abort, Consumer<@Nullable Channel> then) {
+        connect(client, bootstrap(client, handler).attr(ABORT, abort), address, then);
+    }
+
+    CallGuard guard() {
+        return guard;
     }
 
     @Override
@@ -118,24 +134,27 @@ final class HttpRelay implements HttpSide {
         }
     }
 
-    private void connect(FromClient fromClient, boolean http2) {
-        Channel client = fromClient.client;
-        new Bootstrap()
+    private static Bootstrap bootstrap(Channel client, ChannelHandler handler) {
+        return new Bootstrap()
                 .group(client.eventLoop())
                 .channel(LocalChannel.class)
                 .attr(CALLER, PortTls.callerOf(client))
-                .attr(CALLS, ClientConnections.callsOf(client))
-                .attr(ABORT, () -> ClientConnections.abort(client))
                 .attr(SECURE, client.pipeline().get(SslHandler.class) != null)
-                .handler(new FromEndpoint(client, fromClient.headers, guard))
-                .connect(new LocalAddress(http2 ? address + HttpEndpoint.HTTP2_SUFFIX : address))
-                .addListener((ChannelFutureListener) connected -> {
-                    if (connected.isSuccess()) {
-                        fromClient.connected(connected.channel());
-                    } else {
-                        client.close();
-                    }
-                });
+                .handler(handler);
+    }
+
+    private void connect(Channel client, Bootstrap relayed, String target, Consumer<@Nullable Channel> then) {
+        ChannelFutureListener connected = attempt -> then.accept(attempt.isSuccess() ? attempt.channel() : null);
+        start().whenCompleteAsync(
+                        (running, failure) -> {
+                            if (failure == null) {
+                                relayed.connect(new LocalAddress(target)).addListener(connected);
+                            } else {
+                                guard.report(failure);
+                                then.accept(null);
+                            }
+                        },
+                        client.eventLoop());
     }
 
     /** Passes bytes from the client to the endpoint. Confined to the event loop. */

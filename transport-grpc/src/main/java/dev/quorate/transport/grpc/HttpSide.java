@@ -14,7 +14,7 @@ interface HttpSide {
      */
     void take(ChannelHandlerContext context, boolean http2);
 
-    /** Returns whether HTTP/2 connections are served as well. Otherwise gRPC gets them all. */
+    /** Returns whether the HTTP/2 connections of a port without gRPC are served. Otherwise gRPC gets them. */
     boolean supportsHttp2();
 
     /** Starts in the background without waiting for a connection. */

@@ -5,6 +5,7 @@ import dev.quorate.api.memory.RequestMemory;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stands between the frames of a connection and gRPC, and gives each stream an {@link InboundCall} that counts its
  * memory. The headers of a unary call wait here for its first data, which decides between a {@link DirectCall} and
- * gRPC. Confined to the event loop of the connection.
+ * gRPC. A request that is no call becomes a {@link PageStream}. Confined to the event loop of the connection.
  */
 final class InboundCalls extends Http2FrameListenerDecorator {
     /**
@@ -53,19 +54,29 @@ final class InboundCalls extends Http2FrameListenerDecorator {
     private final RequestMemory memory;
     private final int messageBytesMax;
     private final Http2Connection.PropertyKey key;
+    private final Http2Connection.PropertyKey pageKey;
+    private final @Nullable HttpRelay pages;
     private final DirectMethods methods;
     private final Attributes attributes;
     private final List<InboundCall> justRead = new ArrayList<>();
     private @Nullable ChannelHandlerContext context;
     private @Nullable ResponseFrames responses;
     private int lastStreamId;
+    private boolean servedPages;
 
-    private InboundCalls(
+    /**
+     * Creates the calls of a connection.
+     *
+     * @param attributes those of the direct calls
+     * @param pages null if the port serves only gRPC
+     */
+    InboundCalls(
             Http2ConnectionHandler http2,
             ClientConnections.Entry connection,
             SharedPort.Limits limits,
             DirectMethods methods,
-            Attributes attributes) {
+            Attributes attributes,
+            @Nullable HttpRelay pages) {
         super(http2.decoder().frameListener());
         this.http2 = http2;
         this.connection = connection;
@@ -73,33 +84,26 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         this.messageBytesMax = limits.messageBytesMax();
         this.methods = methods;
         this.attributes = attributes;
+        this.pages = pages;
         this.key = http2.connection().newKey();
+        this.pageKey = http2.connection().newKey();
     }
 
-    /**
-     * Counts the calls of a connection that has not read a frame yet.
-     *
-     * @param attributes those of the direct calls
-     * @return a handler for the pipeline of the connection
-     */
-    static ChannelInboundHandlerAdapter install(
-            Http2ConnectionHandler http2,
-            ClientConnections.Entry connection,
-            SharedPort.Limits limits,
-            DirectMethods methods,
-            Attributes attributes) {
-        InboundCalls calls = new InboundCalls(http2, connection, limits, methods, attributes);
-        http2.decoder().frameListener(calls);
+    /** Takes the frames of a connection that has not read one yet, and returns a handler for its pipeline. */
+    ChannelInboundHandlerAdapter install() {
+        http2.decoder().frameListener(this);
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                calls.forget(stream);
+                if (!forget(stream)) {
+                    forgetPage(stream);
+                }
             }
         });
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object message) {
-                calls.read(context, message);
+                read(context, message);
             }
         };
     }
@@ -153,6 +157,10 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         return new CallStream(connection.channel(), http2, stream.id());
     }
 
+    boolean hasServedPages() {
+        return servedPages;
+    }
+
     boolean hasManyStreams() {
         return http2.connection().numActiveStreams() > MANY_STREAMS;
     }
@@ -182,15 +190,27 @@ final class InboundCalls extends Http2FrameListenerDecorator {
             responses = new ResponseFrames(http2, current);
             widen(http2.connection().connectionStream(), CONNECTION_WINDOW_BYTES);
         }
-        if (streamId <= lastStreamId) { // gRPC would start a second call on the stream
-            throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "a request has no trailers");
+        Http2Stream stream = http2.connection().stream(streamId);
+        if (streamId <= lastStreamId) {
+            PageStream page = stream.getProperty(pageKey);
+            if (page == null) { // gRPC would start a second call on the stream
+                throw Http2Exception.streamError(streamId, Http2Error.PROTOCOL_ERROR, "a request has no trailers");
+            }
+            page.receive(Unpooled.EMPTY_BUFFER, endOfStream);
+            return;
         }
         lastStreamId = streamId;
-        Http2Stream stream = http2.connection().stream(streamId);
-        InboundCall call = new InboundCall(this, stream);
-        stream.setProperty(key, call);
         connection.countCalls(1);
         DirectMethods.Head head = endOfStream ? null : methods.headOf(headers);
+        if (head == null && pages != null && PageRequest.isPage(headers)) {
+            servedPages = true;
+            PageStream page = new PageStream(this, streamOf(stream));
+            stream.setProperty(pageKey, page);
+            page.start(pages, headers, endOfStream);
+            return;
+        }
+        InboundCall call = new InboundCall(this, stream);
+        stream.setProperty(key, call);
         if ((memory.isNearlyFull() && hasManyStreams())
                 || !call.open(head == null ? DirectMethods.bytesOf(headers) : head.bytes())) {
             refuse(stream);
@@ -221,7 +241,12 @@ final class InboundCalls extends Http2FrameListenerDecorator {
             throws Http2Exception {
         InboundCall call = http2.connection().stream(streamId).getProperty(key);
         if (call == null) {
-            return data.readableBytes() + padding;
+            PageStream page = http2.connection().stream(streamId).getProperty(pageKey);
+            if (page == null) {
+                return data.readableBytes() + padding;
+            }
+            page.receive(data, endOfStream);
+            return padding;
         }
         if (justRead.isEmpty() || justRead.get(justRead.size() - 1) != call) {
             justRead.add(call);
@@ -290,6 +315,14 @@ final class InboundCalls extends Http2FrameListenerDecorator {
             connection.countCalls(-1);
         }
         return call != null;
+    }
+
+    private void forgetPage(Http2Stream stream) {
+        PageStream page = stream.removeProperty(pageKey);
+        if (page != null) {
+            page.end();
+            connection.countCalls(-1);
+        }
     }
 
     /** Runs a step on the event loop, outside of a read. May be called on any thread. */

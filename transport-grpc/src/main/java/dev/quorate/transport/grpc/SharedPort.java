@@ -20,9 +20,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
@@ -38,9 +36,8 @@ import org.slf4j.event.Level;
 
 /**
  * Detects the protocol of a connection by its first bytes, so that gRPC and HTTP can share a port. Without the HTTP/2
- * preface it is HTTP/1.x. After the preface, the content type of the first request decides between gRPC and HTTP/2.
- * Some clients wait for the settings of the server before they send a request, so the limits are sent first. A
- * connection without a request is given to gRPC after a few seconds.
+ * preface it is HTTP/1.x. With it, gRPC serves the connection, and the content type of each request decides between a
+ * call and a {@link PageStream}.
  *
  * <p>If the port has TLS, a connection that starts with a handshake is decrypted first.
  * {@link PortTls#plaintextAllowed} decides about the other connections.
@@ -49,14 +46,12 @@ import org.slf4j.event.Level;
  */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final Logger LOG = Logs.of(SharedPort.class);
-    private static final int DETECTION_SECONDS_MAX = 3;
 
     /** Time limit for the first request, unless a handshake has to come first. */
     private static final int SILENT_SECONDS_MAX = 300;
 
     static final int METADATA_BYTES_MAX = 1 << 20;
 
-    private static final int SETTING_BYTES = 6;
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
@@ -132,9 +127,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         private final ChannelHandler grpcHandler;
         private final @Nullable PortTls pendingTls; // null without TLS, and behind the TLS handler
         private final List<Object> events;
-        private boolean settingsSent;
         private @Nullable Future<?> timeout;
-        private @Nullable ConnectionClaim buffered;
 
         FirstBytes(
                 GrpcHttp2ConnectionHandler http2,
@@ -164,22 +157,6 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             Future<?> pending = timeout;
             if (pending != null) {
                 pending.cancel(false);
-            }
-            if (buffered != null) {
-                buffered.close();
-            }
-        }
-
-        /** Counts the bytes that do not identify the protocol yet. */
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-            int length = ((ByteBuf) message).readableBytes();
-            super.channelRead(context, message);
-            if (!context.isRemoved()) {
-                buffered = buffered == null ? new ConnectionClaim(limits.requests(), context.channel()) : buffered;
-                if (!buffered.grow(2L * length)) { // the buffer grows by doubling
-                    context.close();
-                }
             }
         }
 
@@ -237,18 +214,11 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             if (seen < PREFACE.length) {
                 return;
             }
-            switch (protocolOfHttp2(in)) {
-                case GRPC -> toGrpc(context);
-                case HTTP -> toHttp(context, true);
-                default -> sendSettings(context);
+            if (traffic == PortTraffic.HTTP && http.supportsHttp2()) {
+                toHttp(context, true);
+            } else {
+                toGrpc(context);
             }
-        }
-
-        private ProtocolSniffer.Protocol protocolOfHttp2(ByteBuf in) {
-            if (traffic == PortTraffic.GRPC || !http.supportsHttp2()) {
-                return ProtocolSniffer.Protocol.GRPC;
-            }
-            return traffic == PortTraffic.HTTP ? ProtocolSniffer.Protocol.HTTP : ProtocolSniffer.detect(in);
         }
 
         /** Adds a TLS handler, and behind it a new detector for the decrypted bytes. */
@@ -259,44 +229,21 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             context.pipeline().remove(this);
         }
 
-        private void sendSettings(ChannelHandlerContext context) {
-            if (!settingsSent) {
-                settingsSent = true;
-                context.writeAndFlush(earlySettings(context));
-                Runnable decide = () -> {
-                    if (!context.isRemoved()) {
-                        toGrpc(context);
-                    }
-                };
-                context.executor().schedule(decide, DETECTION_SECONDS_MAX, TimeUnit.SECONDS);
-            }
-        }
-
-        /** Returns a SETTINGS frame with the limits. The later settings of gRPC and of HTTP are no stricter. */
-        private ByteBuf earlySettings(ChannelHandlerContext context) {
-            return context.alloc()
-                    .buffer()
-                    .writeMedium(2 * SETTING_BYTES)
-                    .writeByte(Http2FrameTypes.SETTINGS)
-                    .writeByte(0) // flags
-                    .writeInt(0) // stream
-                    .writeChar(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS)
-                    .writeInt(limits.streamsMax())
-                    .writeChar(Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE)
-                    .writeInt(METADATA_BYTES_MAX);
-        }
-
         private void toGrpc(ChannelHandlerContext context) {
             Attributes caller = ConnectionCaller.attributesOf(context);
-            ChannelHandler calls = InboundCalls.install(
-                    http2, connections.identified(context.channel(), true), limits, methods, caller);
+            HttpRelay pages = traffic != PortTraffic.GRPC && http instanceof HttpRelay relay ? relay : null;
+            InboundCalls calls = new InboundCalls(
+                    http2, connections.identified(context.channel(), true), limits, methods, caller, pages);
+            ChannelHandler reads = calls.install();
             StreamLimit.install(http2, limits.streamsMax());
             context.pipeline().addAfter(context.name(), null, grpcHandler);
-            context.pipeline().addAfter(context.name(), null, calls);
+            context.pipeline().addAfter(context.name(), null, reads);
             context.pipeline().addAfter(context.name(), null, new WholeFrames(limits.requests()));
             context.pipeline()
                     .addAfter(
-                            context.name(), null, new PingAckDelay(new PingedConnection(http2), limits.pingMinNanos()));
+                            context.name(),
+                            null,
+                            new PingAckDelay(new PingedConnection(http2, calls), limits.pingMinNanos()));
             context.pipeline().addAfter(context.name(), null, new WriteTurns());
             events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(caller, event)));
             context.pipeline().remove(this);
@@ -319,7 +266,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
     }
 
-    private record PingedConnection(GrpcHttp2ConnectionHandler http2) implements PingAckDelay.Connection {
+    private record PingedConnection(GrpcHttp2ConnectionHandler http2, InboundCalls calls)
+            implements PingAckDelay.Connection {
         @Override
         public boolean hasCalls() {
             return http2.connection().numActiveStreams() > 0;
@@ -327,6 +275,9 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
 
         @Override
         public void refusePings(ChannelHandlerContext context) {
+            if (calls.hasServedPages()) {
+                return; // browsers and reverse proxies do not know the rule of gRPC
+            }
             http2.goAway(
                     context.pipeline().context(http2),
                     http2.connection().remote().lastStreamCreated(),

@@ -4,9 +4,6 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.memory.Outboxes;
 import io.grpc.ServerCall;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.handler.codec.http2.Http2Error;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -39,7 +36,7 @@ final class StreamOutput {
             }
         });
         outbox.onRoom(onRoom);
-        outbox.onStuck(this::reset);
+        outbox.onStuck(stream::drop);
     }
 
     /** Counts a response that is about to be encoded, and returns true, unless the call has to wait. */
@@ -74,22 +71,5 @@ final class StreamOutput {
     /** Called when the call is complete or canceled. */
     void close() {
         outbox.close();
-    }
-
-    private void reset() {
-        Channel channel = stream.channel();
-        if (stream.waitsForSocket()) {
-            ClientConnections.abort(channel);
-            return;
-        }
-        ChannelFuture sent = stream.reset(Http2Error.REFUSED_STREAM);
-        if (!sent.isDone()) { // frames in the buffer of the socket keep their whole response in memory
-            Runnable check = () -> {
-                if (!sent.isDone()) {
-                    ClientConnections.abort(channel);
-                }
-            };
-            channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
-        }
     }
 }
