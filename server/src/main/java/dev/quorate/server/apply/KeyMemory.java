@@ -12,7 +12,10 @@ import dev.quorate.lease.Lessor;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.index.IndexSize;
+import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.Replication;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -24,11 +27,18 @@ import org.slf4j.Logger;
  * Keeps the key index and the leases within their share of the memory budget.
  *
  * <p>Requests are refused before they are proposed: members differ in their heaps, and all must apply an entry alike.
- * No alarm is raised, because it would also stop the writes to existing keys, on all members. Thread-safe.
+ * No alarm is raised, because it would also stop the writes to existing keys, on all members.
+ *
+ * <p>The keys of a lagging member say nothing about those of the cluster. So the deletion of a range waits for a read
+ * index. Other writes add no more than their own size, and wait for one only after a proposal has timed out.
+ * Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class KeyMemory {
     private static final Logger LOG = Logs.of(KeyMemory.class);
+
+    private static final String FULL =
+            "keys and leases fill their share of the memory; delete and compact keys, or raise the heap size";
 
     /** Memory of a key in the index, beside the key itself. */
     private static final int KEY_BYTES = 24;
@@ -78,7 +88,17 @@ public final class KeyMemory {
         stored.set(index.totalBytes() + lessor.sizeBytes() + Math.min(rowBytes.getAsLong(), rowBytesMax(share)));
         if (isFarFromLimit() && reported.get()) {
             reported.set(false);
+            LOG.info("keys and leases use less than half of their share of the memory again");
         }
+    }
+
+    /** Returns the cause and the remedy while the share refuses some or all new keys. */
+    public Optional<String> problem() {
+        return enforced && share.usedBytes() + SMALL_BYTES > largeBytesMax() ? Optional.of(FULL) : Optional.empty();
+    }
+
+    private long largeBytesMax() {
+        return share.limitBytes() / 8 * 7;
     }
 
     private boolean isFarFromLimit() {
@@ -93,7 +113,14 @@ public final class KeyMemory {
     }
 
     /** Proposes the grant of a lease if it has room. */
-    public <R> CompletableFuture<R> admitLease(Permissions access, Supplier<CompletableFuture<R>> proposal) {
+    public <R> CompletableFuture<R> admitLease(
+            Permissions access, Replication replication, Supplier<CompletableFuture<R>> proposal) {
+        return enforced && replication.proposals().mayLag()
+                ? replication.reads().confirm().thenCompose(current -> admitLease(access, proposal))
+                : admitLease(access, proposal);
+    }
+
+    private <R> CompletableFuture<R> admitLease(Permissions access, Supplier<CompletableFuture<R>> proposal) {
         if (!enforced || isFarFromLimit()) {
             return proposal.get();
         }
@@ -104,14 +131,36 @@ public final class KeyMemory {
 
     /** Proposes a write if it has room. Only a caller with the permissions for it learns that it has none. */
     public <R> CompletableFuture<R> admit(
-            RequestOp request, Permissions access, Supplier<CompletableFuture<R>> proposal) {
+            RequestOp request, Permissions access, Replication replication, Supplier<CompletableFuture<R>> proposal) {
         if (!enforced) {
             return proposal.get();
         }
-        if (deletionBytes(request, SMALL_DELETION_BYTES) <= SMALL_DELETION_BYTES) {
+        if (!deletesRange(request) && !replication.proposals().mayLag()) {
             return admitPuts(request, access, proposal);
         }
-        return access.permitted(request, () -> admitDeletion(request, () -> admitPuts(request, access, proposal)));
+        LinearizableReads reads = replication.reads();
+        Supplier<CompletableFuture<R>> puts = () -> admitPuts(request, access, proposal);
+        Supplier<CompletableFuture<R>> large =
+                () -> reads.readOnPool(() -> deletionBytes(request, deletions.limitBytes()))
+                        .thenCompose(bytes -> admitDeletion(bytes, puts));
+        return reads.read(true, () -> deletionBytes(request, SMALL_DELETION_BYTES), () -> true)
+                .thenCompose(bytes -> bytes <= SMALL_DELETION_BYTES ? puts.get() : access.permitted(request, large));
+    }
+
+    private static boolean deletesRange(RequestOp request) {
+        if (request instanceof TxnRequest txn) {
+            return deletesRange(txn.success()) || deletesRange(txn.failure());
+        }
+        return request instanceof DeleteRangeRequest delete && !delete.range().isSingle();
+    }
+
+    private static boolean deletesRange(List<RequestOp> requests) {
+        for (RequestOp request : requests) {
+            if (deletesRange(request)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private <R> CompletableFuture<R> admitPuts(
@@ -124,14 +173,13 @@ public final class KeyMemory {
         if (bytes == 0 && historyBytes < share.limitBytes() / 4) {
             return proposal.get(); // existing keys stay writable in a full share, if they are compacted
         }
-        return share.tryTake(bytes, bytes <= SMALL_BYTES ? share.limitBytes() : share.limitBytes() / 8 * 7)
+        return share.tryTake(bytes, bytes <= SMALL_BYTES ? share.limitBytes() : largeBytesMax())
                 ? holding(share, bytes, proposal)
                 : access.permitted(request, this::noSpace);
     }
 
     /** A deletion that exhausts the heap would do so again at every start, and on every member. */
-    private <R> CompletableFuture<R> admitDeletion(RequestOp request, Supplier<CompletableFuture<R>> proposal) {
-        long bytes = deletionBytes(request, deletions.limitBytes());
+    private <R> CompletableFuture<R> admitDeletion(long bytes, Supplier<CompletableFuture<R>> proposal) {
         if (deletions.tryTake(bytes)) {
             return holding(deletions, bytes, proposal);
         }
@@ -172,8 +220,7 @@ public final class KeyMemory {
             LOG.atWarn()
                     .addKeyValue("used-bytes", share.usedBytes())
                     .addKeyValue("limit-bytes", share.limitBytes())
-                    .log(
-                            "keys and leases fill their share of the memory; delete and compact keys, or raise the heap size");
+                    .log(FULL);
         }
         return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception());
     }

@@ -56,6 +56,7 @@ public final class Proposals {
     private final Metrics.Counter failed;
     private final ConcurrentHashMap<Long, Proposal<?>> pending = new ConcurrentHashMap<>();
     private volatile boolean stopped;
+    private volatile boolean timedOut; // a proposal has timed out, and none was applied since
 
     /** @param timeoutCause returns the error of a proposal that timed out, by the time at which it was made */
     public Proposals(
@@ -133,7 +134,7 @@ public final class Proposals {
             return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
         }
         ConsensusStatus status = consensus.status();
-        if (status.commitIndex() > status.appliedIndex() + applyLagMax(command)) {
+        if (status.commitIndex() > status.appliedIndex() + applyLagMax(command) && !isOfTheStart(command)) {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
         }
         long id = ids.next();
@@ -147,7 +148,7 @@ public final class Proposals {
         return proposal;
     }
 
-    /** The limit of requests is for clients. Without these commands, the member would never become ready. */
+    /** The limits are for clients. Without these commands, the member would never become ready. */
     private static boolean isOfTheStart(Command<?> command) {
         return command instanceof Command.ClusterMemberAttrSet || command instanceof Command.ClusterVersionSet;
     }
@@ -211,7 +212,16 @@ public final class Proposals {
      * or if the proposal expired.
      */
     public @Nullable Proposal<?> remove(long id) {
-        return pending.remove(id);
+        Proposal<?> proposal = pending.remove(id);
+        if (proposal != null && timedOut) {
+            timedOut = false;
+        }
+        return proposal;
+    }
+
+    /** Returns whether the leader may have committed entries that this member has not seen for a request timeout. */
+    public boolean mayLag() {
+        return timedOut && consensus.status().leaderId() != 0;
     }
 
     /** Returns the number of pending proposals. */
@@ -224,6 +234,7 @@ public final class Proposals {
         long now = clock.monotonicNanos();
         pending.forEach((id, proposal) -> {
             if (now - proposal.startNanos > timeoutNanos && pending.remove(id, proposal)) {
+                timedOut = true;
                 countFailure(proposal);
                 proposal.completeExceptionally(timeoutCause.apply(proposal.startNanos));
             }

@@ -62,6 +62,7 @@ public final class KvService implements Kv {
     private final MvccStore store;
     private final TxnChecks checks;
     private final Access access;
+    private final Replication replication;
     private final LinearizableReads reads;
     private final Headers headers;
     private final QuotaAlarmer quota;
@@ -84,6 +85,7 @@ public final class KvService implements Kv {
         this.store = state.store();
         this.engine = state.engine();
         this.access = access;
+        this.replication = replication;
         this.reads = replication.reads();
         this.headers = headers;
         this.compactor = state.support().compactor();
@@ -101,6 +103,7 @@ public final class KvService implements Kv {
         this.store = shared.store;
         this.engine = shared.engine;
         this.access = access;
+        this.replication = shared.replication;
         this.reads = shared.reads;
         this.headers = shared.headers;
         this.compactor = shared.compactor;
@@ -232,7 +235,8 @@ public final class KvService implements Kv {
             return CompletableFuture.failedFuture(e);
         }
         Command.Put put = new Command.Put(request);
-        return keyMemory.admit(request, access, () -> request.prevKv() ? propose(request, put) : access.propose(put));
+        return keyMemory.admit(
+                request, access, replication, () -> request.prevKv() ? propose(request, put) : access.propose(put));
     }
 
     private <R> CompletableFuture<R> propose(RequestOp request, Command<R> command) {
@@ -247,7 +251,7 @@ public final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return keyMemory.admit(request, access, () -> propose(request, new Command.DeleteRange(request)));
+        return keyMemory.admit(request, access, replication, () -> propose(request, new Command.DeleteRange(request)));
     }
 
     @Override
@@ -275,7 +279,7 @@ public final class KvService implements Kv {
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));
         }
-        return keyMemory.admit(request, access, () -> propose.apply(new Command.Txn(request)));
+        return keyMemory.admit(request, access, replication, () -> propose.apply(new Command.Txn(request)));
     }
 
     private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {

@@ -25,6 +25,7 @@ import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.Command;
+import dev.quorate.server.apply.KeyMemory;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.LeaderTransfers;
 import dev.quorate.server.replication.LinearizableReads;
@@ -50,6 +51,7 @@ public final class MaintenanceService implements Maintenance {
     private final Consensus consensus;
     private final Headers headers;
     private final Quota quota;
+    private final KeyMemory keyMemory;
     private final Executor pool;
     private final LinearizableReads reads;
     private final Stopwatch hashes;
@@ -77,6 +79,7 @@ public final class MaintenanceService implements Maintenance {
         this.consensus = replication.consensus();
         this.headers = headers;
         this.quota = state.support().quota();
+        this.keyMemory = state.support().memory();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
         this.transfers = transfers;
@@ -129,6 +132,7 @@ public final class MaintenanceService implements Maintenance {
         for (AlarmMember alarm : alarms.get(AlarmType.NONE)) {
             errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarm());
         }
+        keyMemory.problem().ifPresent(errors::add);
         long size = engine.sizeOnDisk();
         return CompletableFuture.completedFuture(new StatusResponse(
                 headers.at(store.revision()),

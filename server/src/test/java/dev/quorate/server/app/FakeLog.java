@@ -27,6 +27,7 @@ public final class FakeLog implements Consensus {
     public volatile List<MemberProgress> progress = List.of();
     public List<String> stalled = List.of();
     private volatile ConsensusStatus status;
+    private volatile long leaderCommit;
     private boolean applies = true;
 
     FakeLog(StateMachine state, ConsensusListener listener, long memberId) {
@@ -61,6 +62,11 @@ public final class FakeLog implements Consensus {
         applies = false;
     }
 
+    /** Applies entries again; those proposed since {@link #hold} are lost. */
+    public synchronized void resume() {
+        applies = true;
+    }
+
     /** Lets the commit index run ahead of the applied index. */
     public synchronized void lag(long entries) {
         long commit = status.appliedIndex() + entries;
@@ -93,8 +99,14 @@ public final class FakeLog implements Consensus {
     @Override
     public void readIndex(ReadIndexListener listener) {
         if (status.leaderId() != 0) {
-            listener.confirmed(status.appliedIndex());
+            listener.confirmed(Math.max(status.appliedIndex(), leaderCommit));
         }
+    }
+
+    /** Lets the leader have commands that this member has not received. Running the result delivers them. */
+    public Runnable miss(List<Bytes> commands) {
+        leaderCommit = status.appliedIndex() + commands.size();
+        return () -> commands.forEach(command -> append(EntryType.NORMAL, command));
     }
 
     @Override

@@ -157,6 +157,23 @@ class MemberInClusterTest {
     }
 
     @Test
+    void repeatsALostPublicationAfterItHasReplayedTheTimeAsTheOnlyMember() {
+        try (TestMember first = new TestMember(voter(1))) {
+            CompletableFuture<Void> published = first.member.publish();
+            first.log.lead(2);
+            get(first.services().cluster().memberAdd(List.of("http://m2:2380"), true));
+            get(published);
+        }
+    }
+
+    @Test
+    void proposesItsPublicationWhileItReplaysManyEntries() {
+        test.log.lead(2);
+        test.log.lag(50_000);
+        assertThat(test.member.publish()).isCompleted();
+    }
+
+    @Test
     void reportsTheCauseOfATimeout() {
         CompletableFuture<?> leaderless = put();
         test.pass(10);

@@ -125,6 +125,7 @@ public final class TestMember implements AutoCloseable {
                 Buckets.CONF_STATE,
                 ConfStateRecord.of(List.of(ID), List.of()).encode());
         engine.write(batch, 0);
+        long budgetBytes = settings(change).config().service().memoryBytes();
         member = Member.restore(
                 engine,
                 null,
@@ -139,7 +140,7 @@ public final class TestMember implements AutoCloseable {
                         credentials,
                         null,
                         fault::complete,
-                        MemoryBudget.ofJvm()),
+                        budgetBytes == 0 ? MemoryBudget.ofJvm() : new MemoryBudget(budgetBytes)),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
         member.join(log);
