@@ -84,9 +84,13 @@ public final class Compactor {
         after(0, this::step);
     }
 
+    /**
+     * Runs a task on the pool, after the task that runs there now. The timer only passes it on, since a wait for the
+     * applier or the disk would delay the expiry of leases. The change of threads lets the apply thread take its lock.
+     */
     private void after(long delayNanos, Runnable task) {
         try {
-            timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            timer.schedule(() -> submit(task), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The member has stopped. It resumes the compaction at its next start.
         }
@@ -100,7 +104,7 @@ public final class Compactor {
 
     /**
      * Removes the rows that the last scan has found. Runs under the lock of the applier, so that it cannot miss a
-     * compaction that is applied at the same time. The tasks that it gives to the timer run after the batch is written.
+     * compaction that is applied at the same time. The tasks that it schedules run after the batch is written.
      */
     private void removeBatch(WriteBatch batch) {
         if (writer.compactionPending()) {
@@ -108,21 +112,20 @@ public final class Compactor {
         }
         if (writer.compactionPending()) {
             Runnable scan = writer.compactionScan(stepRows, deferredBytesMax);
-            after(batch.size() == 0 ? 0 : pauseNanos, () -> submit(scan));
+            after(batch.size() == 0 ? 0 : pauseNanos, () -> {
+                scan.run();
+                after(0, this::step);
+            });
         } else {
             finish();
         }
     }
 
-    /** Even if the scan has no work, the change of threads lets a waiting apply thread take its lock. */
-    private void submit(Runnable scan) {
+    private void submit(Runnable task) {
         try {
-            pool.execute(() -> {
-                scan.run();
-                after(0, this::step);
-            });
+            pool.execute(task);
         } catch (RejectedExecutionException e) {
-            // The member has stopped: the pool never has more than this task.
+            // The member has stopped: the pool is never full.
         }
     }
 

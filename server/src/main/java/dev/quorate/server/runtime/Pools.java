@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param shortReads runs short reads that had to wait for a read index, except those of event loops
  * @param longReads runs large ranges and transactions, and signs tokens
  * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
- * @param compaction runs the scans of a compaction, which are many and short, one at a time
+ * @param compaction runs the scans and deletions of a compaction, which are many and short, in order
  */
 @API(status = API.Status.INTERNAL)
 public record Pools(Executor shortReads, Executor longReads, Executor maintenance, Executor compaction) {}

@@ -50,6 +50,7 @@ class CompactorTest {
             MvccStore.open(engine, LeaseAttachments.NONE).writer();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private int pauses;
+    private boolean onPool;
     private final ScheduledExecutorService timer = (ScheduledExecutorService) Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {ScheduledExecutorService.class},
@@ -61,13 +62,18 @@ class CompactorTest {
     private final Compactor compactor = new Compactor(
             writer,
             timer,
-            Runnable::run,
+            task -> {
+                onPool = true;
+                task.run();
+                onPool = false;
+            },
             CompactionConfig.DEFAULTS.withBatchLimit(ROWS_PER_STEP).withBatchPause(Duration.ofNanos(PAUSE_NANOS)),
             Long.MAX_VALUE,
             new CompactionTimes(CLOCK, metrics));
     private boolean installing;
 
     private boolean write(Consumer<WriteBatch> change) {
+        assertThat(onPool).as("a write must not delay the tasks of the timer").isTrue();
         if (installing) {
             return false;
         }

@@ -10,6 +10,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.LeaseSettings;
 import dev.quorate.lease.Lessor;
+import dev.quorate.lease.Renewal;
 import dev.quorate.schema.Command;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.replication.Replication;
@@ -18,6 +19,7 @@ import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class LeaseRevokerTest {
     private static final int LEASES = 1200;
     private static final int BATCH = 500;
+    private static final long KEPT = 5000;
 
     private final TestMember member = new TestMember(voter(1));
     private final Replication replication = ((ServiceSet) member.services()).replication;
@@ -111,6 +114,63 @@ class LeaseRevokerTest {
         revoker.tick();
         nanos += TimeUnit.SECONDS.toNanos(2);
         assertThat(runTimer()).isEqualTo(BATCH);
+    }
+
+    @Test
+    void revokesAnAbandonedLeaseAlthoughEachTickIsLate() {
+        lessor.grant(KEPT, 3, nanos);
+        for (int i = 0; i < 5; i++) {
+            tickAfter(1700);
+        }
+        assertThat(lessor.renew(KEPT, nanos + 499_000_000).outcome()).isEqualTo(Renewal.Outcome.RENEWED);
+
+        nanos += 499_000_000;
+        for (int i = 0; i < 7; i++) {
+            tickAfter(1700);
+        }
+        assertThat(lessor.renew(KEPT, nanos).outcome()).isEqualTo(Renewal.Outcome.EXPIRED);
+        assertThat(runTimer()).isEqualTo(LEASES);
+    }
+
+    @Test
+    void servesARenewalThatHasWaitedForTheEndOfAPause() {
+        lessor.grant(KEPT, 3, nanos);
+        nanos += TimeUnit.SECONDS.toNanos(60);
+        assertThat(lessor.renew(KEPT, nanos).outcome()).isEqualTo(Renewal.Outcome.EXPIRED);
+        CompletableFuture<Renewal> retried = new CompletableFuture<>();
+        lessor.whenRevoked(KEPT, () -> retried.complete(lessor.renew(KEPT, nanos)));
+
+        revoker.tick();
+
+        assertThat(retried).isCompletedWithValue(new Renewal(Renewal.Outcome.RENEWED, 3));
+    }
+
+    @Test
+    void addsTheTimeInWhichEntriesWereNotAppliedButNoMoreThanTheTtl() {
+        lessor.grant(KEPT, 100, nanos);
+        for (int i = 0; i < 20; i++) {
+            tickAfter(500);
+            runTimer();
+        }
+        member.log.lag(1);
+        for (int i = 0; i < 40; i++) {
+            tickAfter(500);
+        }
+        lessor.grant(KEPT + 1, 100, nanos);
+        get(replication.proposals().propose(new Command.LeaseGrant(new LeaseGrantRequest(100, KEPT))));
+        tickAfter(500);
+
+        assertThat(secondsLeft(KEPT)).isEqualTo(90);
+        assertThat(secondsLeft(KEPT + 1)).isEqualTo(100);
+    }
+
+    private long secondsLeft(long id) {
+        return Objects.requireNonNull(lessor.timeToLive(id, nanos, false)).ttlSeconds();
+    }
+
+    private void tickAfter(long millis) {
+        nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        revoker.tick();
     }
 
     @Test

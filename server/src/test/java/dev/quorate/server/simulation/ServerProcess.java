@@ -88,7 +88,7 @@ final class ServerProcess extends SimulatedProcess {
                                 host.clock(),
                                 Metrics.NONE,
                                 timer,
-                                new Pools(pool::add, pool::add, pool::add, pool::add),
+                                new Pools(pool::add, pool::add, pool::add, timer::execute),
                                 FORMAT,
                                 null,
                                 null,
@@ -253,7 +253,7 @@ final class ServerProcess extends SimulatedProcess {
         return count + (isTimerReady() ? 1 : 0);
     }
 
-    /** While a thread writes to the store, the timer thread would block on the lock of the applier. */
+    /** While a thread writes to the store, a compaction, which runs on the timer here, would block. */
     private boolean isTimerReady() {
         return timer.isReady() && !isWriting();
     }
