@@ -12,7 +12,9 @@ import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
@@ -46,6 +48,15 @@ final class BackupFolder {
         this.partSuffix = "." + Long.toHexString(memberId) + ".part";
     }
 
+    /** Creates the directory, and checks that this process may create files in it. */
+    void prepare() throws IOException {
+        DurableFiles.createPrivateDirectories(folder);
+        if (!Files.isDirectory(folder)) {
+            throw new NotDirectoryException(folder.toString());
+        }
+        folder.getFileSystem().provider().checkAccess(folder, AccessMode.WRITE);
+    }
+
     /**
      * Writes the content of a backup to a temporary file.
      *
@@ -56,7 +67,7 @@ final class BackupFolder {
      * @throws IOException if it cannot be written or was cancelled; no file is left then
      */
     Path write(SnapshotStream snapshot, long millis, BooleanSupplier isCancelled) throws IOException {
-        DurableFiles.createPrivateDirectories(folder);
+        prepare();
         removeParts();
         Path part = folder.resolve(BackupName.of(millis) + partSuffix);
         boolean written = false;

@@ -192,6 +192,17 @@ class BackupScheduleTest {
     }
 
     @Test
+    void aFollowerReportsADirectoryThatItCannotWrite() throws IOException {
+        Path obstacle = Files.createFile(work.resolve("backups"));
+        pass(Duration.ZERO);
+        assertThat(metrics.value("quorate_backup_directory_unusable")).isOne();
+
+        Files.delete(obstacle);
+        pass(Duration.ofMinutes(1));
+        assertThat(metrics.value("quorate_backup_directory_unusable")).isZero();
+    }
+
+    @Test
     void onlyTheOwnerCanReadABackup() throws IOException {
         leader = true;
         pass(Duration.ZERO);
