@@ -1,7 +1,7 @@
 // The view of the cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openConsole, screenshot, startCluster, until } from './harness.js';
+import { base64, openConsole, screenshot, startCluster, startMember, until } from './harness.js';
 
 test('the view of the cluster', async (t) => {
   const members = await startCluster(t);
@@ -86,4 +86,24 @@ test('the view of the cluster', async (t) => {
     await region('Alarms').getByText('Unknown.').waitFor();
     assert.equal(await page.getByRole('group', { name: 'Leader' }).count(), 0);
   });
+});
+
+test('shows that keys fill their share of the memory, until they are compacted', async (t) => {
+  const member = await startMember(t, ['--memory-budget-bytes=33554432']);
+  const page = await openConsole(t, member, '#/cluster');
+  const problem = page.getByRole('alert').filter({ hasText: /share of the memory.*raise the heap size/ });
+  await page.getByRole('group', { name: 'Memory of keys' }).getByText(/B of 6\.4 MiB/).waitFor();
+  assert.equal(await problem.count(), 0);
+
+  const fill = async (name, length) => {
+    for (let i = 0; i < 2000; i++) await member.put(`${name}${i}`.padEnd(length, 'k'), '');
+  };
+  await assert.rejects(fill('long', 20000), /database space exceeded/);
+  await assert.rejects(fill('short', 1000), /database space exceeded/);
+  await problem.waitFor();
+
+  await member.call('/v3/kv/deleterange', { key: base64('l'), range_end: base64('t') });
+  const { header } = await member.call('/v3/maintenance/status');
+  await member.call('/v3/kv/compaction', { revision: header.revision, physical: true });
+  await problem.waitFor({ state: 'detached' });
 });

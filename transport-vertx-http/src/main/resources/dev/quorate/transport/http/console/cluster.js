@@ -11,7 +11,7 @@ import { plot } from "./plot.js";
 /**
  * @typedef {{header: {member_id: string, cluster_id: string, revision?: string}, version: string, leader?: string,
  *   raftTerm?: string, raftIndex?: string, raftAppliedIndex?: string, dbSize?: string, dbSizeInUse?: string,
- *   dbSizeQuota?: string}} Status
+ *   dbSizeQuota?: string, errors?: string[]}} Status
  */
 
 const INTERVAL_MILLIS = 2000;
@@ -34,6 +34,14 @@ function card(title, value, ...details) {
     h("div", { class: "muted" }, title), h("div", { class: "figure" }, value), h("div", { class: "muted" }, ...details));
 }
 
+/** The second limit of the keys, beside the quota. @param {Metrics | undefined} metrics */
+function keyMemory(metrics) {
+  const [used, limit] = ["used", "limit"].map((name) => select(metrics, `quorate_memory_${name}_bytes`, { share: "keys" })[0]?.value);
+  if (!limit) return [];
+  const limits = { "aria-label": "Share of the memory", max: `${limit}`, high: `${0.7 * limit}`, value: `${used}` };
+  return [card("Memory of keys", `${size(used)} of ${size(limit)}`, h("meter", limits), "key index and leases")];
+}
+
 /** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics */
 function summary(status, members, metrics) {
   const [used, quota] = [Number(status.dbSize ?? 0), Number(status.dbSizeQuota ?? 0)];
@@ -46,6 +54,7 @@ function summary(status, members, metrics) {
     card("Not yet applied here", entries(unapplied > 0 ? unapplied : 0), `of ${number(status.raftIndex)} committed`),
     card("Size", quota > 0 ? `${size(used)} of ${size(quota)}` : `${size(used)}, no quota`,
       quota > 0 ? h("meter", limits) : "", `${size(Number(status.dbSizeInUse ?? 0))} in use`),
+    ...keyMemory(metrics),
   ];
 }
 
@@ -109,6 +118,8 @@ export function show(root, signal) {
     // Figures that could not be read are removed: an old leader or "No alarms" would mislead.
     const [status, { members }] = state ?? [undefined, { members: [] }];
     if (status && !status.leader) alerts.push(failure("serve writes", "This member knows no leader: an election needs a majority of the voters."));
+    const full = status?.errors?.find((error) => error.includes("share of the memory"));
+    if (full) alerts.push(failure("store all new keys", `On this member, ${full}.`));
     source.textContent = status
       ? `Cluster ${hex(status.header.cluster_id)}, as seen by ${nameOf(members, hex(status.header.member_id))} (etcd API ${status.version}).`
       : "";
