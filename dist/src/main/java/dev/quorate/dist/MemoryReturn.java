@@ -41,7 +41,7 @@ final class MemoryReturn {
     private int pause;
 
     /** Observes this process until it ends. */
-    @SuppressWarnings("FutureReturnValueIgnored") // after a failure, the process only keeps its memory
+    @SuppressWarnings("FutureReturnValueIgnored") // the task logs its failure
     static void start() {
         MemoryReturn policy = new MemoryReturn();
         Executors.newSingleThreadScheduledExecutor(task -> {
@@ -54,9 +54,14 @@ final class MemoryReturn {
 
     private void observe() {
         Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
-        if (isDue(cpu, Runtime.getRuntime().totalMemory())) {
-            collect();
-            trim();
+        try {
+            if (isDue(cpu, Runtime.getRuntime().totalMemory())) {
+                collect();
+                trim();
+            }
+        } catch (RuntimeException e) {
+            Logs.of(MemoryReturn.class).warn("the process no longer returns free memory to the system", e);
+            throw e;
         }
     }
 

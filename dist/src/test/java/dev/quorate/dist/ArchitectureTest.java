@@ -186,7 +186,8 @@ class ArchitectureTest {
                         "server.embed",
                         "alarm recipe spi server.config.. server.boot server.runtime guest",
                         "dev.quorate",
-                        SPI),
+                        SPI,
+                        SLF4J),
                 line("server.offline", """
                         schema mvcc membership raft.log
                         server.config server.transfer server.runtime server.app server.boot""", FILES, SPI, SLF4J));

@@ -10,11 +10,13 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.status.Status;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -64,6 +66,16 @@ public final class Logging {
         context.getLogger("io.vertx").setLevel(Level.WARN);
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
+    }
+
+    /** Prints the failures of log files, which Logback only keeps in memory. Called after {@link #start}. */
+    public static void printFailures(PrintStream err) {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).getStatusManager().add((Status status) -> {
+            Throwable cause = status.getThrowable();
+            if (status.getLevel() == Status.ERROR && cause != null) {
+                err.println(status.getMessage() + ": " + FailureText.of(cause));
+            }
+        });
     }
 
     /** Runs a task without logging. Affects all threads. */

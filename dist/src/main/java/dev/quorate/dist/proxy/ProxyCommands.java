@@ -2,6 +2,7 @@
 package dev.quorate.dist.proxy;
 
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.dist.log.Logging;
 import dev.quorate.dist.settings.CommandLine;
 import dev.quorate.dist.settings.Usage;
@@ -90,7 +91,7 @@ public final class ProxyCommands {
             AutoCloseable running = command.start(cause -> end.uncaughtException(Thread.currentThread(), cause));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> close(running), "quorate-shutdown"));
         } catch (IOException | IllegalArgumentException e) {
-            err.println(e.getMessage());
+            err.println(FailureText.of(e));
             return FAILED;
         }
         started.run();

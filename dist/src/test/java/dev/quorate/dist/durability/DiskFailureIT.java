@@ -3,6 +3,7 @@ package dev.quorate.dist.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.dist.harness.Rpc;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +84,20 @@ class DiskFailureIT {
                 .doesNotContainPattern("\"error\":\"[^\"]*Exception")
                 .doesNotContain("cannot write the log");
         assertHolds(flags, last);
+    }
+
+    @Test
+    void reportsALogFileThatItCannotWriteAndARaisedAlarm() throws IOException, InterruptedException {
+        assumeTrue(Files.exists(Path.of("/dev/full")));
+        List<String> flags = List.of("--log-outputs=stderr,/dev/full", "--quota-backend-bytes=500000");
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
+            ManagedChannel channel = Rpc.channel(server.endpoint());
+            assertThatThrownBy(() -> put(channel, 0, MEGABYTE)).hasMessageContaining("database space exceeded");
+            channel.shutdownNow();
+        }
+        assertThat(Files.readString(work.resolve("log")))
+                .containsPattern("/dev/full.*: No space left on device")
+                .containsPattern("alarm raised.*NOSPACE.*compact and defragment");
     }
 
     private static void put(ManagedChannel channel, int number, int bytes) {

@@ -3,16 +3,21 @@ package dev.quorate.server.app;
 
 import dev.quorate.alarm.Quota;
 import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.log.Logs;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
 
-/** Gauges of one member, under the names that etcd uses. */
+/** Gauges of one member, under the names that etcd uses, and the log of its alarms. */
 final class MemberMetrics {
+    private static final Logger LOG = Logs.of(MemberMetrics.class);
+
     private final MemberState state;
     private final Replication replication;
     private final Quota quota;
@@ -48,7 +53,10 @@ final class MemberMetrics {
                 () -> 1,
                 "server_id",
                 Long.toHexString(settings.memberId()));
-        state.alarms().observe(alarm -> registerAlarm(metrics, alarm));
+        state.alarms().observe(alarm -> {
+            registerAlarm(metrics, alarm);
+            logAlarm(alarm);
+        });
         metrics.gauge(
                 "etcd_mvcc_db_open_read_transactions",
                 "The number of currently open read transactions",
@@ -65,6 +73,15 @@ final class MemberMetrics {
                 Long.toHexString(alarm.memberId()),
                 "alarm_type",
                 alarm.alarm().name());
+    }
+
+    private static void logAlarm(AlarmMember alarm) {
+        String remedy = alarm.alarm() == AlarmType.NOSPACE ? "compact and defragment" : "replace the member";
+        LOG.atWarn()
+                .addKeyValue("alarm", alarm.alarm())
+                .addKeyValue("from", Long.toHexString(alarm.memberId()))
+                .addKeyValue("remedy", remedy + ", then disarm the alarm")
+                .log("alarm raised");
     }
 
     private void raft(Metrics metrics) {

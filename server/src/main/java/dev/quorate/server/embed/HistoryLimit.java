@@ -7,7 +7,9 @@ import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.log.Logs;
 import dev.quorate.recipe.Scheduler;
+import dev.quorate.server.runtime.RetriedWork;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,7 @@ final class HistoryLimit {
     private static final long INHERITED_REVISIONS = 1000;
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    private final RetriedWork compactions = new RetriedWork(Logs.of(HistoryLimit.class), "compact the history");
     private final Kv kv;
     private final Maintenance maintenance;
     private final Scheduler scheduler;
@@ -134,15 +137,21 @@ final class HistoryLimit {
             checking = true;
         }
         var unused = maintenance.status().thenCompose(this::compact).whenComplete((done, failure) -> {
+            boolean failed = failure != null && !is(failure, EtcdError.COMPACTED);
             synchronized (this) {
                 checking = false;
-                failing = failure != null
-                        && !(EtcdException.causeOf(failure) instanceof EtcdException known
-                                && known.is(EtcdError.COMPACTED));
+                failing = failed;
                 target = failing ? target : 0;
+            }
+            if (failure == null || !is(failure, EtcdError.STOPPED)) {
+                compactions.report(failed ? failure : null);
             }
             release();
         });
+    }
+
+    private static boolean is(Throwable failure, EtcdError error) {
+        return EtcdException.causeOf(failure) instanceof EtcdException known && known.is(error);
     }
 
     private CompletableFuture<?> compact(StatusResponse status) {
