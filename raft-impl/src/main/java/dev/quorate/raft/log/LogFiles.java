@@ -71,6 +71,12 @@ public interface LogFiles {
      */
     void write(String name, byte[] content) throws IOException;
 
+    /** Copies the first bytes of a file to another one, atomically and durably. */
+    void copy(String from, String to, long length) throws IOException;
+
+    /** Overwrites a range of a file with zeroes, durably. After a crash, any of its sectors may be unchanged. */
+    void erase(String name, long from, long to) throws IOException;
+
     /**
      * Renames a file and makes the new name durable.
      *

@@ -5,6 +5,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
@@ -34,6 +35,15 @@ public record WalContent(
         return entries.isEmpty()
                 ? snapshot.index()
                 : entries.get(entries.size() - 1).index();
+    }
+
+    /** Describes the torn batch that {@link Wal#open} discards; empty if there is none. */
+    public Optional<String> tornTail() {
+        return end.torn()
+                ? Optional.of("the log ends with an incomplete write, as after a crash: the next start discards "
+                        + (end.dataEnd() - end.validEnd()) + " bytes at offset " + end.validEnd() + " of file "
+                        + end.segments().get(end.segments().size() - 1).name() + ", after entry " + lastIndex())
+                : Optional.empty();
     }
 
     /**

@@ -11,15 +11,17 @@ public final class WalEnd {
     private final List<WalSegment> segments;
     private final Bytes metadata;
     private final int crc;
-    private final int validEnd;
-    private final boolean torn;
+    private final long validEnd;
+    private final long dataEnd;
+    private final boolean padded;
 
     WalEnd(List<WalSegment> segments, Bytes metadata, WalReader last) {
         this.segments = List.copyOf(segments);
         this.metadata = metadata;
         this.crc = last.crc();
         this.validEnd = last.validEnd();
-        this.torn = last.isTorn();
+        this.dataEnd = last.dataEnd();
+        this.padded = last.endsWithPadding() && validEnd % LogFiles.ALIGNMENT == 0;
     }
 
     List<WalSegment> segments() {
@@ -35,12 +37,22 @@ public final class WalEnd {
     }
 
     /** End of the valid part of the last file. */
-    int validEnd() {
+    long validEnd() {
         return validEnd;
     }
 
     /** Whether a torn batch follows the valid part. */
     boolean torn() {
-        return torn;
+        return dataEnd > validEnd;
+    }
+
+    /** End of the torn batch, after which there are only zeroes. */
+    long dataEnd() {
+        return dataEnd;
+    }
+
+    /** Whether the valid part ends with a complete batch of Quorate. */
+    boolean padded() {
+        return padded;
     }
 }

@@ -39,6 +39,7 @@ final class WalReader {
     private int firstCrc;
     private boolean hasCrc;
     private int validEnd;
+    private int dataEnd;
     private boolean torn;
     private boolean endsWithPadding;
 
@@ -77,6 +78,10 @@ final class WalReader {
         validEnd = at;
         if (last && !torn && at < data.length && !isZero(data, at, data.length)) {
             torn = true; // an incomplete frame header follows
+        }
+        dataEnd = torn ? data.length : at;
+        while (dataEnd > at && data[dataEnd - 1] == 0) {
+            dataEnd--;
         }
     }
 
@@ -252,9 +257,9 @@ final class WalReader {
         return validEnd;
     }
 
-    /** Whether a torn batch follows the valid part. */
-    boolean isTorn() {
-        return torn;
+    /** End of the bytes that are not zero; after {@link #validEnd} only if a torn batch follows. */
+    long dataEnd() {
+        return dataEnd;
     }
 
     /** CRC at the beginning of the file, which covers all files before it. */

@@ -25,6 +25,11 @@ record WalSegment(long number, long firstIndex) {
                 .toList();
     }
 
+    /** Returns the name of the copy that Quorate and etcd make before they repair the file. */
+    String brokenName() {
+        return name() + ".broken";
+    }
+
     String name() {
         return String.format(Locale.ROOT, "%016x-%016x.wal", number, firstIndex);
     }

@@ -163,6 +163,18 @@ final class CrashingDisk implements LogFiles {
     }
 
     @Override
+    public synchronized void copy(String from, String to, long length) throws IOException {
+        write(to, Arrays.copyOf(file(from).seen, (int) length));
+    }
+
+    @Override
+    public synchronized void erase(String name, long from, long to) throws IOException {
+        File file = file(name);
+        Arrays.fill(file.seen, (int) from, (int) to, (byte) 0);
+        file.durable = file.seen.clone();
+    }
+
+    @Override
     public synchronized void rename(String from, String to) throws IOException {
         files.put(to, file(from));
         files.remove(from);
