@@ -25,14 +25,8 @@ public interface LogFiles {
      */
     List<String> list() throws IOException;
 
-    /**
-     * Reads a whole file.
-     *
-     * @param name name of the file
-     * @return its content
-     * @throws IOException if it cannot be read
-     */
-    byte[] read(String name) throws IOException;
+    /** Fills the rest of a buffer with the bytes of a file from a position on. Fails if the file ends before. */
+    void read(String name, long position, ByteBuffer into) throws IOException;
 
     /**
      * Creates a file of zeroes and makes it durable with its full length. Replaces an existing file.

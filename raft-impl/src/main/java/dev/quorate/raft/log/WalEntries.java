@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.log;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.SnapshotMark;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -21,10 +23,12 @@ import java.util.List;
  * that a log of any length can be read. Not thread-safe.
  */
 final class WalEntries {
+    private static final int ENTRY_BYTES = 96; // estimated size of the objects around the data
+
     private final SnapshotMark start;
     private final long needed; // entries before this one may be dropped
     private final long keptBytes;
-    private final List<Entry> entries = new ArrayList<>(); // the end of the replayed log
+    private final Deque<Entry> entries = new ArrayDeque<>(); // the end of the replayed log, after the snapshot
     private long bytes; // total size of these entries
     private long first; // first index of the replayed log, including dropped entries; 0 if it is empty
     private long last;
@@ -44,7 +48,7 @@ final class WalEntries {
         this.keptBytes = keptBytes;
     }
 
-    /** Replays an entry. The file name is used in the error message if the entry leaves a gap. */
+    /** Replays an entry, and copies its data. The file name is used in the error message if the entry leaves a gap. */
     void add(Entry entry, String file) {
         long index = entry.index();
         if (first != 0 && index > last + 1 && index != lastSnapshot.index() + 1) {
@@ -63,29 +67,24 @@ final class WalEntries {
         } else if (first == start.index() + 1) {
             reachesStart = true;
         }
-        entries.add(entry);
-        bytes += entry.data().length();
-        if (bytes / 2 > keptBytes) {
-            drop();
+        if (index > start.index()) {
+            entries.add(new Entry(
+                    entry.term(), index, entry.type(), Bytes.wrap(entry.data().toArray())));
+            bytes += size(entry);
         }
+        while (bytes > keptBytes && entries.size() > 1 && entries.getFirst().index() < needed) {
+            bytes -= size(entries.removeFirst());
+        }
+    }
+
+    private static long size(Entry entry) {
+        return (long) entry.data().length() + ENTRY_BYTES;
     }
 
     private void replaceFrom(long index) {
-        for (int i = entries.size() - 1; i >= 0 && entries.get(i).index() >= index; i--) {
-            bytes -= entries.remove(i).data().length();
+        while (!entries.isEmpty() && entries.getLast().index() >= index) {
+            bytes -= size(entries.removeLast());
         }
-    }
-
-    /** Drops applied entries that exceed the size limit. */
-    private void drop() {
-        int count = 0;
-        while (bytes > keptBytes
-                && count < entries.size() - 1
-                && entries.get(count).index() < needed) {
-            bytes -= entries.get(count).data().length();
-            count++;
-        }
-        entries.subList(0, count).clear();
     }
 
     private void clear() {
@@ -114,7 +113,6 @@ final class WalEntries {
      * one.
      */
     List<Entry> afterSnapshot() {
-        drop();
-        return entries.stream().filter(entry -> entry.index() > start.index()).toList();
+        return List.copyOf(entries);
     }
 }

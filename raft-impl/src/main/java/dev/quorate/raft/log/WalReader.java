@@ -9,10 +9,13 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.SnapshotMark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,92 +28,108 @@ import org.jspecify.annotations.Nullable;
 final class WalReader {
     private static final int SECTOR = 512;
 
-    /** A snapshot record and the number of entries before it in the file. */
-    record SnapshotRecord(SnapshotMark mark, int entriesBefore) {}
+    /** The fields before the data of a record end within this number of bytes. */
+    private static final int HEADER_BYTES = 32;
 
-    private final List<SnapshotRecord> snapshots = new ArrayList<>();
-    private final List<Entry> entries = new ArrayList<>();
-    private int count; // number of entries, including dropped ones
-    private long entryBytes;
+    private static final long MARK =
+            ByteBuffer.wrap(RecordBuffer.MARK).order(ByteOrder.LITTLE_ENDIAN).getLong();
+
+    private final String name;
+    private final Consumer<Entry> onEntry;
+    private final Consumer<SnapshotMark> onSnapshot;
+    private final List<SnapshotMark> snapshots = new ArrayList<>();
     private long lastIndex;
     private @Nullable HardState state;
     private @Nullable Bytes metadata;
     private Crc32c crc = new Crc32c(0);
     private int firstCrc;
     private boolean hasCrc;
-    private int validEnd;
-    private int dataEnd;
-    private boolean torn;
+    private long validEnd;
+    private long dataEnd;
     private boolean endsWithPadding;
 
+    private WalReader(String name, Consumer<Entry> onEntry, Consumer<SnapshotMark> onSnapshot) {
+        this.name = name;
+        this.onEntry = onEntry;
+        this.onSnapshot = onSnapshot;
+    }
+
     /**
-     * Reads a file.
+     * Reads a file, and keeps none of its entries.
      *
-     * @param name its name, for error messages
-     * @param data its content
      * @param last whether it is the last file, which may end with a torn batch
+     * @param onEntry receives each entry; its data is valid only during the call
      * @throws WalDamagedException if it is corrupt
      */
-    void read(String name, byte[] data, boolean last) {
-        int at = 0;
-        while (at + 8 <= data.length) {
-            long head = littleEndian(data, at);
-            if (head == 0) {
-                checkTail(name, data, at, last);
+    static WalReader read(LogFiles files, String name, boolean last, Consumer<Entry> onEntry) throws IOException {
+        WalReader reader = new WalReader(name, onEntry, mark -> {});
+        reader.readRecords(new FileWindow(files, name, files.size(name)), last);
+        return reader;
+    }
+
+    /** Reads the valid part again, and replays entries and snapshot records in their order. */
+    void replay(LogFiles files, WalEntries log) throws IOException {
+        new WalReader(name, entry -> log.add(entry, name), log::addSnapshot)
+                .readRecords(new FileWindow(files, name, validEnd), false);
+    }
+
+    private void readRecords(FileWindow file, boolean last) throws IOException {
+        String error = "zeroes instead of a record";
+        boolean interrupted = true; // whether a crash during a write explains the error
+        while (validEnd + 8 <= file.size() && file.littleEndian(validEnd) != 0) {
+            long head = file.littleEndian(validEnd);
+            long length = head & 0x00FF_FFFF_FFFF_FFFFL;
+            long start = validEnd + 8;
+            long end = start + length + (head < 0 ? (head >>> 56) & 7 : 0);
+            String problem;
+            if ((length > FileWindow.BYTES || end > file.size()) && !isLength(file, start, length)) {
+                problem = "a record has the invalid length " + length;
+                end = start + HEADER_BYTES;
+            } else if (end > file.size()) {
+                problem = "a record of " + length + " bytes exceeds the file";
+            } else {
+                problem = readRecord(file.bytes(start, (int) length));
+            }
+            if (problem != null) {
+                error = problem;
+                interrupted = end > file.size() || hasZeroSector(file, end);
                 break;
             }
-            long length = head & 0x00FF_FFFF_FFFF_FFFFL;
-            int padding = head < 0 ? (int) (head >>> 56) & 7 : 0;
-            long end = at + 8L + length + padding;
-            String error = end > data.length || length > data.length
-                    ? "a record of " + length + " bytes exceeds the file"
-                    : readRecord(data, at + 8, (int) length);
-            if (error != null) {
-                boolean beyond = end > data.length;
-                if (last && isTorn(data, at, beyond ? data.length : (int) end, beyond)) {
-                    torn = true;
-                    break;
-                }
-                throw new WalDamagedException(name, at, error);
-            }
-            at = (int) end;
+            validEnd = end;
         }
-        validEnd = at;
-        if (last && !torn && at < data.length && !isZero(data, at, data.length)) {
-            torn = true; // an incomplete frame header follows
-        }
-        dataEnd = torn ? data.length : at;
-        while (dataEnd > at && data[dataEnd - 1] == 0) {
-            dataEnd--;
+        dataEnd = file.dataEnd(validEnd);
+        if (dataEnd > validEnd && (!last || !interrupted || laterBatchFollows(file))) {
+            throw new WalDamagedException(name, validEnd, error);
         }
     }
 
-    /** Checks that only zeroes follow the last record, unless the beginning of the last batch is missing. */
-    private void checkTail(String name, byte[] data, int at, boolean last) {
-        if (isZero(data, at, data.length)) {
-            return;
+    /**
+     * Returns whether a record confirms the length in its frame, so that a damaged length allocates no memory. It
+     * begins with six varints: three tags, each followed by the type, the CRC or the length of the data.
+     */
+    private static boolean isLength(FileWindow file, long start, long length) throws IOException {
+        if (start + HEADER_BYTES > file.size()) {
+            return start + length > file.size();
         }
-        if (!last || laterBatchFollows(data, at)) {
-            throw new WalDamagedException(name, at, "zeroes instead of a record");
-        }
-        torn = true;
-    }
-
-    private static long littleEndian(byte[] data, int at) {
+        Bytes header = file.bytes(start, HEADER_BYTES);
         long value = 0;
-        for (int i = 7; i >= 0; i--) {
-            value = value << 8 | (data[at + i] & 0xFF);
+        for (int at = 0, varints = 0, shift = 0; at < HEADER_BYTES; at++) {
+            value = (shift == 0 ? 0 : value) | (header.at(at) & 0x7FL) << shift;
+            shift = (header.at(at) & 0x80) == 0 ? 0 : shift + 7;
+            if (shift == 0 && ++varints == 6) {
+                return at + 1 + value == length && length < Integer.MAX_VALUE;
+            }
         }
-        return value;
+        return false;
     }
 
     /** Reads a record. Returns a description of the error, or null if it is valid. */
-    private @Nullable String readRecord(byte[] data, int offset, int length) {
+    private @Nullable String readRecord(Bytes record) {
         try {
             long type = 0;
             int sum = 0;
             Bytes content = Bytes.EMPTY;
-            ProtoReader reader = new ProtoReader(data, offset, length);
+            ProtoReader reader = new ProtoReader(record);
             while (reader.next()) {
                 switch (reader.field()) {
                     case 1 -> type = reader.varint();
@@ -157,28 +176,24 @@ final class WalReader {
                 if (metadata != null && !metadata.equals(content)) {
                     return "the file belongs to another member";
                 }
-                metadata = content.compact();
+                metadata = Bytes.wrap(content.toArray());
             }
-            case RecordBuffer.TYPE_ENTRY -> add(entry(content));
+            case RecordBuffer.TYPE_ENTRY -> {
+                Entry entry = MessageBytes.readEntry(new ProtoReader(content));
+                lastIndex = entry.index();
+                onEntry.accept(entry);
+            }
             case RecordBuffer.TYPE_STATE -> state = hardState(content);
-            case RecordBuffer.TYPE_SNAPSHOT -> snapshots.add(new SnapshotRecord(snapshot(content), count));
+            case RecordBuffer.TYPE_SNAPSHOT -> {
+                SnapshotMark mark = snapshot(content);
+                snapshots.add(mark);
+                onSnapshot.accept(mark);
+            }
             default -> {
                 return "unknown record type " + type;
             }
         }
         return null;
-    }
-
-    private void add(Entry entry) {
-        entries.add(entry);
-        count++;
-        entryBytes += entry.data().length();
-        lastIndex = entry.index();
-    }
-
-    private static Entry entry(Bytes content) {
-        Entry entry = MessageBytes.readEntry(new ProtoReader(content));
-        return new Entry(entry.term(), entry.index(), entry.type(), entry.data().compact());
     }
 
     private static HardState hardState(Bytes content) {
@@ -210,32 +225,22 @@ final class WalReader {
         return new SnapshotMark(index, term, confState);
     }
 
-    /**
-     * Returns whether an invalid record can be part of a batch that a crash has interrupted. One of its sectors must
-     * still be zero, and no later batch may follow, since that would mean that this one was acknowledged.
-     */
-    private static boolean isTorn(byte[] data, int frame, int end, boolean beyondEnd) {
-        boolean zeroSector = beyondEnd;
-        for (int sector = frame - frame % SECTOR; sector < end && !zeroSector; sector += SECTOR) {
-            zeroSector = isZero(data, Math.max(sector, frame), Math.min(Math.min(sector + SECTOR, end), data.length));
+    /** Returns whether a sector of the invalid record is still zero, as in a batch that a crash has interrupted. */
+    private boolean hasZeroSector(FileWindow file, long end) throws IOException {
+        for (long sector = validEnd - validEnd % SECTOR; sector < end; sector += SECTOR) {
+            if (file.isZero(Math.max(sector, validEnd), Math.min(sector + SECTOR, end))) {
+                return true;
+            }
         }
-        return zeroSector && !laterBatchFollows(data, frame);
+        return false;
     }
 
-    /**
-     * Compares the range with itself, shifted by one byte. The JDK compares many bytes at a time, and a new file
-     * consists mostly of zeroes.
-     */
-    private static boolean isZero(byte[] data, int from, int to) {
-        return from >= to || (data[from] == 0 && Arrays.equals(data, from, to - 1, data, from + 1, to));
-    }
-
-    private static boolean laterBatchFollows(byte[] data, int frame) {
-        byte[] mark = RecordBuffer.MARK;
-        for (int at = frame; at + mark.length + 8 <= data.length; at++) {
-            if (data[at] == mark[0] && matches(data, at, mark)) {
-                long batch = littleEndian(data, at + mark.length);
-                if (batch > frame && batch < at && batch % LogFiles.ALIGNMENT == 0) {
+    /** Returns whether another batch follows the invalid one, which was therefore acknowledged. */
+    private boolean laterBatchFollows(FileWindow file) throws IOException {
+        for (long at = validEnd; at < dataEnd && at + 16 <= file.size(); at++) {
+            if (file.littleEndian(at) == MARK) {
+                long batch = file.littleEndian(at + 8);
+                if (batch > validEnd && batch < at && batch % LogFiles.ALIGNMENT == 0) {
                     return true;
                 }
             }
@@ -243,17 +248,8 @@ final class WalReader {
         return false;
     }
 
-    private static boolean matches(byte[] data, int at, byte[] mark) {
-        for (int i = 1; i < mark.length; i++) {
-            if (data[at + i] != mark[i]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** End of the valid part of the last file read. */
-    int validEnd() {
+    /** End of the valid part of the file. */
+    long validEnd() {
         return validEnd;
     }
 
@@ -285,7 +281,7 @@ final class WalReader {
 
     /** The snapshot records of the file, in their order. */
     List<SnapshotMark> snapshots() {
-        return snapshots.stream().map(SnapshotRecord::mark).toList();
+        return snapshots;
     }
 
     /** Index of the last entry written; 0 if there is none. */
@@ -293,40 +289,8 @@ final class WalReader {
         return lastIndex;
     }
 
-    long entryBytes() {
-        return entryBytes;
-    }
-
-    /** Releases the memory of the entries. They are available again after another read of the file. */
-    void dropEntries() {
-        entries.clear();
-        entryBytes = 0;
-    }
-
-    boolean holdsEntries() {
-        return entries.size() == count;
-    }
-
     /** Returns whether the last valid record is the padding of a batch, which etcd does not write. */
     boolean endsWithPadding() {
         return endsWithPadding;
-    }
-
-    List<Entry> entries() {
-        return entries;
-    }
-
-    /** Replays entries and snapshot records in their order. */
-    void replay(String name, WalEntries log) {
-        int next = 0;
-        for (SnapshotRecord snapshot : snapshots) {
-            for (; next < snapshot.entriesBefore(); next++) {
-                log.add(entries.get(next), name);
-            }
-            log.addSnapshot(snapshot.mark());
-        }
-        for (; next < entries.size(); next++) {
-            log.add(entries.get(next), name);
-        }
     }
 }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
  * Reads a log from its newest file back to the last snapshot. Older files are ignored: they are waiting for their
  * deletion, and some may be missing after a crash.
  *
- * <p>The entries of the newest files are kept in memory for the replay. Older files are read a second time during the
- * replay, since the log may be larger than the memory.
+ * <p>A file may be larger than the memory. The first pass therefore only verifies the files and finds the snapshot. The
+ * second one replays them, and keeps the entries that are needed.
  *
  * <p>Each file begins with the CRC of all files before it, so it can be verified alone. The CRCs of adjacent files are
  * compared when the older one was read.
@@ -31,7 +31,6 @@ final class WalScan {
     private SnapshotMark snapshot = SnapshotMark.NONE;
     private final long keptBytes;
     private final Predicate<SnapshotMark> usable;
-    private long heldBytes; // total size of the entries in readers
 
     private WalScan(LogFiles files, List<WalSegment> segments, long keptBytes, Predicate<SnapshotMark> usable) {
         this.files = files;
@@ -84,12 +83,7 @@ final class WalScan {
         WalReader newest = readers.getLast();
         while (!readers.isEmpty()) {
             WalReader reader = readers.removeFirst();
-            String file = segments.get(first++).name();
-            if (!reader.holdsEntries()) {
-                reader = new WalReader();
-                reader.read(file, files.read(file), false);
-            }
-            reader.replay(file, entries);
+            reader.replay(files, entries);
             HardState later = reader.state();
             state = later == null ? state : later;
         }
@@ -107,8 +101,7 @@ final class WalScan {
 
     private void readFile(int which) throws IOException {
         String name = segments.get(which).name();
-        WalReader reader = new WalReader();
-        reader.read(name, files.read(name), which == segments.size() - 1);
+        WalReader reader = WalReader.read(files, name, which == segments.size() - 1, entry -> {});
         WalReader later = readers.peekFirst();
         if (later != null) {
             String laterName = segments.get(which + 1).name();
@@ -126,10 +119,6 @@ final class WalScan {
             if (metadata != null && !metadata.equals(later.metadata())) {
                 throw new WalDamagedException(laterName, 0, "the file belongs to another member");
             }
-        }
-        heldBytes += reader.entryBytes();
-        if (later != null && heldBytes > keptBytes) {
-            reader.dropEntries();
         }
         readers.addFirst(reader);
         if (snapshot.index() == 0) {

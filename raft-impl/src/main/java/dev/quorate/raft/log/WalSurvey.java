@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
 
@@ -34,38 +35,31 @@ public final class WalSurvey {
 
     /** Returns whether Quorate, and not etcd, has written the last record. */
     public boolean endsWithOwnRecord() {
-        return !isEmpty() && read(segments.size() - 1).endsWithPadding();
+        return !isEmpty() && read(segments.size() - 1, entry -> {}).endsWithPadding();
     }
 
     /**
      * Returns the index of the entry that was written last among the matching ones; 0 if none matches. Entries that
-     * were replaced later count, too.
+     * were replaced later count, too. The data of an entry is valid only while it is tested.
      *
      * @param afterIndex entries up to this index are ignored
      */
     public long findLast(long afterIndex, Predicate<Entry> wanted) {
-        for (int i = segments.size() - 1; i >= 0; i--) {
-            List<Entry> entries = read(i).entries();
-            for (int at = entries.size() - 1; at >= 0; at--) {
-                if (entries.get(at).index() > afterIndex && wanted.test(entries.get(at))) {
-                    return entries.get(at).index();
-                }
-            }
+        long[] found = {0};
+        for (int i = segments.size() - 1; i >= 0 && found[0] == 0; i--) {
+            read(i, entry -> found[0] = entry.index() > afterIndex && wanted.test(entry) ? entry.index() : found[0]);
             if (segments.get(i).firstIndex() <= afterIndex) {
                 break;
             }
         }
-        return 0;
+        return found[0];
     }
 
-    private WalReader read(int which) {
-        String name = segments.get(which).name();
-        WalReader reader = new WalReader();
+    private WalReader read(int which, Consumer<Entry> onEntry) {
         try {
-            reader.read(name, files.read(name), which == segments.size() - 1);
+            return WalReader.read(files, segments.get(which).name(), which == segments.size() - 1, onEntry);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the log in " + folder, e);
         }
-        return reader;
     }
 }

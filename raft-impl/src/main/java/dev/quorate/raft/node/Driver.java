@@ -84,7 +84,7 @@ final class Driver {
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
-            bytes += entry.data().length();
+            bytes += LogTail.size(entry);
             proposals.applied(entry.data().length());
             if (entry.type() != EntryType.NORMAL
                     && !applied.refused().contains(entry.index())

@@ -5,8 +5,8 @@ import dev.quorate.api.memory.MemoryShare;
 import org.apiguardian.api.API;
 
 /**
- * Limits for the length of the log, on disk and in memory. Sizes are those of entry data. For entries in memory, the
- * size of the surrounding objects is added.
+ * Limits for the length of the log, on disk and in memory. The size of an entry is that of its data and of the objects
+ * around it.
  *
  * @param snapshotEntries number of applied entries after which the log records a snapshot
  * @param snapshotBytes size of applied entries after which the log records a snapshot

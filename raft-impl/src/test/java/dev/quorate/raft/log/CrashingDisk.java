@@ -112,9 +112,13 @@ final class CrashingDisk implements LogFiles {
         return List.copyOf(files.keySet());
     }
 
-    @Override
-    public synchronized byte[] read(String name) throws IOException {
+    synchronized byte[] read(String name) throws IOException {
         return file(name).seen.clone();
+    }
+
+    @Override
+    public synchronized void read(String name, long position, ByteBuffer into) throws IOException {
+        into.put(file(name).seen, (int) position, into.remaining());
     }
 
     @Override

@@ -45,7 +45,9 @@ class DiskFilesTest {
             try (LogFile file = files.create(name, SIZE)) {
                 file.write(LogFiles.ALIGNMENT, block());
             }
-            assertThat(files.read(name)[LogFiles.ALIGNMENT]).isEqualTo((byte) 7);
+            ByteBuffer read = ByteBuffer.allocate(1);
+            files.read(name, LogFiles.ALIGNMENT, read);
+            assertThat(read.get(0)).isEqualTo((byte) 7);
         }
         assertThat(direct).as("direct I/O is tried once").containsExactly(true, false, false);
     }

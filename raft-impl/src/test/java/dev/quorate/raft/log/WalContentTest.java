@@ -81,7 +81,7 @@ class WalContentTest {
     void reportsAnIncompleteWrite() throws IOException {
         Path file = wal.resolve("0000000000000000-0000000000000000.wal");
         byte[] content = Files.readAllBytes(file);
-        int end = Wal.read(wal).orElseThrow().end().validEnd();
+        int end = (int) Wal.read(wal).orElseThrow().end().validEnd();
         content[end + 1] = 8; // the header of a record of 2048 bytes, which was never written
         Files.write(file, content);
         assertThatThrownBy(() -> Wal.read(wal).orElseThrow().requireComplete())

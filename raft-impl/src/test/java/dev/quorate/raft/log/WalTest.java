@@ -237,7 +237,7 @@ class WalTest {
         List<Entry> all = Wal.read(files).orElseThrow().entries();
         assertThat(all).hasSize((int) (last - snapshot));
         for (long applied : new long[] {0, snapshot, last / 2, last - 1, last}) {
-            WalContent content = Wal.read(files, applied, 30).orElseThrow(); // ten entries of 3 bytes each
+            WalContent content = Wal.read(files, applied, 990).orElseThrow(); // ten entries of 3 + 96 bytes
             List<Entry> entries = content.entries();
             long first = Math.max(snapshot + 1, Math.min(applied, last - 9));
             assertThat(entries).isEqualTo(all.subList((int) (first - snapshot - 1), all.size()));

@@ -105,7 +105,7 @@ final class RestoreFolders {
             return entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK))); // earlier releases wrote no note
         }
         try {
-            return Wal.read(log)
+            return Wal.read(log, Long.MAX_VALUE, 0)
                     .map(content -> content.state().term() <= NewCluster.TERM)
                     .orElse(true);
         } catch (WalDamagedException e) {

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,41 +24,39 @@ final class Manifest {
     private Manifest() {}
 
     /**
-     * Verifies all records.
+     * Verifies all records, one block at a time.
      *
      * @return the offset of the first damaged record, or -1
      */
-    static long damagedAt(byte[] file) {
-        ByteBuffer bytes = ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
-        int at = 0;
-        while (at + HEADER <= file.length) {
-            if (BLOCK - at % BLOCK < HEADER) {
-                at += BLOCK - at % BLOCK; // no space for a record header
-                continue;
+    static long damagedAt(InputStream file, long size) throws IOException {
+        for (long start = 0; start < size; start += BLOCK) {
+            byte[] block = file.readNBytes(BLOCK);
+            ByteBuffer bytes = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
+            for (int at = 0; at + HEADER <= block.length; ) {
+                int length = Short.toUnsignedInt(bytes.getShort(at + 4));
+                int type = block[at + 6];
+                int end = at + HEADER + length;
+                if (start + end > size || (type == 0 && onlyZeros(block, at, file))) {
+                    return -1;
+                }
+                boolean known = type > 0 && type <= LAST_TYPE;
+                if (!known || end > block.length || bytes.getInt(at) != checksum(block, at + 6, length + 1)) {
+                    return known && start + end == size ? -1 : start + at;
+                }
+                at = end;
             }
-            int length = Short.toUnsignedInt(bytes.getShort(at + 4));
-            int type = file[at + 6];
-            int end = at + HEADER + length;
-            if (end > file.length || (type == 0 && onlyZeros(file, at))) {
-                return -1;
-            }
-            boolean known = type > 0 && type <= LAST_TYPE;
-            boolean whole = known && bytes.getInt(at) == checksum(file, at + 6, length + 1);
-            if (!whole && (end < file.length || !known)) {
-                return at;
-            }
-            at = end;
         }
         return -1;
     }
 
-    private static boolean onlyZeros(byte[] file, int from) {
-        for (int i = from; i < file.length; i++) {
-            if (file[i] != 0) {
-                return false;
-            }
+    /** Returns whether the rest of a block and all later blocks are zero. */
+    private static boolean onlyZeros(byte[] first, int from, InputStream later) throws IOException {
+        byte[] zeros = new byte[BLOCK];
+        byte[] part = Arrays.copyOfRange(first, from, first.length);
+        while (part.length > 0 && Arrays.equals(part, 0, part.length, zeros, 0, part.length)) {
+            part = later.readNBytes(BLOCK);
         }
-        return true;
+        return part.length == 0;
     }
 
     private static int checksum(byte[] file, int from, int length) {

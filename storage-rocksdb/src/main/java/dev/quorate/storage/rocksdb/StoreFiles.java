@@ -4,6 +4,7 @@ package dev.quorate.storage.rocksdb;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -62,7 +63,10 @@ final class StoreFiles {
                     "cannot open the store in " + directory + ": its file CURRENT names no MANIFEST that is there",
                     null);
         }
-        long damaged = Manifest.damagedAt(Files.readAllBytes(directory.resolve(name)));
+        long damaged;
+        try (InputStream file = Files.newInputStream(directory.resolve(name))) {
+            damaged = Manifest.damagedAt(file, Files.size(directory.resolve(name)));
+        }
         if (damaged >= 0) {
             throw new StorageException(
                     "cannot open the store in " + directory + ": " + name + " is damaged at byte " + damaged, null);

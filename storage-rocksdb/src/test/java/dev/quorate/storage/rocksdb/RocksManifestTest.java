@@ -11,6 +11,7 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,18 @@ final class RocksManifestTest {
         return new RocksEngineProvider().open(directory, List.of(BUCKET));
     }
 
+    private static long damagedAt(byte[] file) throws IOException {
+        return Manifest.damagedAt(new ByteArrayInputStream(file), file.length);
+    }
+
+    @Test
+    void findsDataAfterSeveralBlocksOfZeros() throws IOException {
+        byte[] longer = Arrays.copyOf(whole, 100_000);
+        assertThat(damagedAt(longer)).isEqualTo(-1);
+        longer[99_000] = 1;
+        assertThat(damagedAt(longer)).isEqualTo(whole.length);
+    }
+
     @Test
     void refusesEachFlippedBitInARecordType() throws IOException {
         for (int record : records) {
@@ -66,7 +79,7 @@ final class RocksManifestTest {
                 changed[record + 6] ^= (byte) (1 << bit);
                 int last = records.get(records.size() - 1);
                 boolean torn = record == last && changed[record + 6] > 0 && changed[record + 6] <= 4;
-                assertThat(Manifest.damagedAt(changed))
+                assertThat(damagedAt(changed))
                         .as("bit %d of the record at %d", bit, record)
                         .isEqualTo(torn ? -1 : record);
                 Files.write(manifest, changed);
@@ -80,7 +93,7 @@ final class RocksManifestTest {
     }
 
     @Test
-    void refusesChangedBytesBeforeTheLastRecord() {
+    void refusesChangedBytesBeforeTheLastRecord() throws IOException {
         int last = records.get(records.size() - 1);
         for (int i = 0; i < last; i++) {
             byte[] changed = whole.clone();
@@ -88,7 +101,7 @@ final class RocksManifestTest {
             boolean length = records.contains(i - 4) || records.contains(i - 5);
             if (!length) { // a changed length could make the record exceed the file, like one that was cut off by a
                 // crash
-                assertThat(Manifest.damagedAt(changed)).as("byte %d", i).isNotNegative();
+                assertThat(damagedAt(changed)).as("byte %d", i).isNotNegative();
             }
         }
     }
@@ -97,10 +110,9 @@ final class RocksManifestTest {
     void acceptsAnIncompleteLastRecord() throws IOException {
         int last = records.get(records.size() - 1);
         for (int length = last; length < whole.length; length++) {
-            assertThat(Manifest.damagedAt(Arrays.copyOf(whole, length))).isEqualTo(-1);
+            assertThat(damagedAt(Arrays.copyOf(whole, length))).isEqualTo(-1);
         }
-        assertThat(Manifest.damagedAt(Arrays.copyOf(whole, whole.length + 4096)))
-                .isEqualTo(-1); // preallocated space
+        assertThat(damagedAt(Arrays.copyOf(whole, whole.length + 4096))).isEqualTo(-1); // preallocated space
         Files.write(manifest, Arrays.copyOf(whole, whole.length - 3));
         assertThatCode(() -> open().close()).doesNotThrowAnyException();
     }
@@ -115,7 +127,7 @@ final class RocksManifestTest {
     void findsDamageWithinAMutatedFile() {
         Mutations mutations = new Mutations(
                 IOException.class, // never thrown
-                file -> assertThat(Manifest.damagedAt(Mutations.bytes(file))).isBetween(-1L, file.length() - 1L));
+                file -> assertThat(damagedAt(Mutations.bytes(file))).isBetween(-1L, file.length() - 1L));
 
         mutations.checkMutationsOf(Mutations.input(whole));
     }
