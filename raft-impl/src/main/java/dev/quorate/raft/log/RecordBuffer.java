@@ -20,7 +20,8 @@ import java.util.Arrays;
  *
  * <p>The padding record is valid for etcd, which ignores the data of records of this type. Its data begins with
  * {@link #MARK} and the position of the batch. With these, a reader distinguishes a torn last batch from damage in the
- * middle of the log. Not thread-safe.
+ * middle of the log. The pre-written size of the file follows, by which a reader detects a file that was cut short;
+ * earlier releases wrote zeroes there. Not thread-safe.
  */
 final class RecordBuffer {
     static final int TYPE_METADATA = 1;
@@ -29,12 +30,12 @@ final class RecordBuffer {
     static final int TYPE_CRC = 4;
     static final int TYPE_SNAPSHOT = 5;
 
-    /** First bytes of a padding record's data: "quorate" and a zero. The position follows in 8 bytes. */
+    /** First bytes of a padding record's data: "quorate" and a zero. Position and size follow, in 8 bytes each. */
     static final byte[] MARK = {'q', 'u', 'o', 'r', 'a', 't', 'e', 0};
 
     // frame header, type, crc and length of the data: at most 8 + 2 + 6 + 6
     private static final int HEADER_BYTES_MAX = 32;
-    private static final int PADDING_RECORD_MIN = 40; // frame with a padding record that holds mark and position
+    private static final int PADDING_RECORD_MIN = 48; // frame of a padding record with mark, position and size
 
     private static final int BUFFER_BYTES_MIN = 64 << 10;
 
@@ -146,7 +147,7 @@ final class RecordBuffer {
     }
 
     /** Pads the batch to a multiple of the alignment. The next batch then never overwrites a byte of this one. */
-    void pad(long batchPosition) {
+    void pad(long batchPosition, long fileBytes) {
         int room = -size & LogFiles.ALIGNMENT - 1;
         if (room < PADDING_RECORD_MIN) {
             room += LogFiles.ALIGNMENT;
@@ -169,6 +170,7 @@ final class RecordBuffer {
         System.arraycopy(MARK, 0, buffer, at, MARK.length);
         for (int i = 0; i < 8; i++) {
             buffer[at + MARK.length + i] = (byte) (batchPosition >>> (8 * i));
+            buffer[at + MARK.length + 8 + i] = (byte) (fileBytes >>> (8 * i));
         }
         finishFrame(at + dataLength);
         if (size != end) {

@@ -6,6 +6,10 @@ import org.apiguardian.api.API;
 /** Thrown when a log is corrupt. The log was not modified. */
 @API(status = API.Status.INTERNAL)
 public final class WalDamagedException extends RuntimeException {
+    /** Advice for the operator of a member whose log is damaged. */
+    public static final String REMEDY = "Replace this member, or if it is the only one, see \"Recover a single member"
+            + " with a damaged log\" in docs/operations.md";
+
     private static final long serialVersionUID = 1L;
 
     /**
@@ -16,6 +20,6 @@ public final class WalDamagedException extends RuntimeException {
      * @param what description of the damage
      */
     public WalDamagedException(String file, long offset, String what) {
-        super("the log is corrupt: file " + file + ", offset " + offset + ": " + what);
+        super("the log is corrupt: file " + file + ", offset " + offset + ": " + what + ". " + REMEDY);
     }
 }

@@ -41,6 +41,7 @@ final class WalReader {
     private long lastIndex;
     private @Nullable HardState state;
     private @Nullable Bytes metadata;
+    private final PrewrittenSize prewritten = new PrewrittenSize();
     private Crc32c crc = new Crc32c(0);
     private int firstCrc;
     private boolean hasCrc;
@@ -140,6 +141,9 @@ final class WalReader {
             }
             if (type == RecordBuffer.TYPE_CRC) {
                 endsWithPadding = content.startsWith(Bytes.wrap(RecordBuffer.MARK));
+                if (endsWithPadding) {
+                    prewritten.padding(content);
+                }
                 return checkCrc(sum);
             }
             Crc32c next = new Crc32c(crc.value());
@@ -261,6 +265,10 @@ final class WalReader {
     /** CRC at the beginning of the file, which covers all files before it. */
     int firstCrc() {
         return firstCrc;
+    }
+
+    PrewrittenSize prewritten() {
+        return prewritten;
     }
 
     /** CRC at the end of the file. */

@@ -66,6 +66,7 @@ final class WalScan {
     private WalContent read(long applied) throws IOException {
         int first = segments.size() - 1;
         readFile(first);
+        readers.getLast().prewritten().check(files, segments.get(first), readers.getLast());
         while (!reachesSnapshot(first) && first > 0) {
             if (segments.get(first - 1).number() + 1 != segments.get(first).number()) {
                 throw new WalDamagedException(segments.get(first).name(), 0, "the previous file is missing");
@@ -116,7 +117,10 @@ final class WalScan {
                                 later.firstCrc()));
             }
             Bytes metadata = reader.metadata();
-            if (metadata != null && !metadata.equals(later.metadata())) {
+            if (metadata == null) {
+                throw new WalDamagedException(name, 0, "the file is empty or was cut short");
+            }
+            if (!metadata.equals(later.metadata())) {
                 throw new WalDamagedException(laterName, 0, "the file belongs to another member");
             }
         }
