@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
@@ -10,8 +12,11 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code storage}: checks and converts the storage of stopped members. */
 final class StorageCommands {
@@ -52,16 +57,32 @@ final class StorageCommands {
     private static void check(Arguments arguments, Console console) throws IOException {
         Failures.report("", "", () -> {
             try (StoppedMember member = StoppedMember.openReadOnly(dataDir(arguments), DataDirs.walDir(arguments))) {
-                Progress progress = new Progress(console, "check");
-                long rows = member.check(bytes -> progress.update(bytes, 0));
-                progress.end();
-                reportSound(console, rows);
+                check(member, console);
             }
         });
     }
 
-    private static void reportSound(Console console, long rows) {
-        console.out().println("no damage found in the log and in " + rows + " rows");
+    private static void check(StoppedMember member, Console console) {
+        Progress progress = new Progress(console, "check");
+        List<String> warnings = new ArrayList<>();
+        long rows = member.check(bytes -> progress.update(bytes, 0), warnings::add);
+        progress.end();
+        warnings.forEach(console.out()::println);
+        String damage = warnings.isEmpty() ? "no damage" : "no other damage";
+        console.out().println(damage + " found in the log and in " + rows + " rows");
+    }
+
+    /** A conversion needs no log, but the store may lack writes that only the log has. */
+    private static void warnOfLog(Path dataDir, @Nullable Path walDir, Console console) {
+        try (StoppedMember member = StoppedMember.openReadOnly(dataDir, walDir)) {
+            try {
+                member.checkLog(console.out()::println);
+            } catch (StorageException | UncheckedIOException e) {
+                console.err()
+                        .println("Warning: the store has the writes up to entry " + member.appliedIndex()
+                                + ". Later ones are only in the log, which cannot be read: " + FailureText.of(e));
+            }
+        }
     }
 
     private static void convert(Arguments arguments, Console console) throws IOException {
@@ -73,10 +94,9 @@ final class StorageCommands {
             String current = StoreConversion.check(dataDir, from, engine);
             String change = dataDir + " from " + current + " to " + engine;
             if (arguments.bool("dry-run")) {
-                Progress progress = new Progress(console, "check");
-                long rows = StoreConversion.dryRun(dataDir, walDir, from, engine, bytes -> progress.update(bytes, 0));
-                progress.end();
-                reportSound(console, rows);
+                try (StoppedMember member = StoreConversion.openSource(dataDir, walDir, from, engine)) {
+                    check(member, console);
+                }
                 console.out().println("would convert " + change);
                 return;
             }
@@ -87,6 +107,7 @@ final class StorageCommands {
             for (Path store : unused) {
                 console.out().println("kept the unused store as " + store + "; delete it once the member runs well");
             }
+            warnOfLog(dataDir, walDir, console);
         });
     }
 }

@@ -22,6 +22,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,31 @@ class UnusualDataDirTest {
         assertThat(run("quoratectl storage check DIR/data --wal-dir DIR/wal"))
                 .startsWith("1 ")
                 .contains(".wal");
+    }
+
+    @Test
+    void reportsATornLogAndRefusesOneThatWasCutShort() throws IOException {
+        String written = Members.create(data, null, "h2", random);
+        Path log = data.resolve("member/wal/0000000000000000-0000000000000000.wal");
+        byte[] whole = Files.readAllBytes(log);
+
+        Files.write(log, Arrays.copyOf(whole, 20_000));
+        assertThat(run("quoratectl storage check DIR/data")).startsWith("1 ").contains("cut short", "Replace this");
+        assertThatThrownBy(this::content).hasStackTraceContaining("cut short");
+        assertThat(run("quoratectl storage convert DIR/data --to bbolt"))
+                .startsWith("0 ")
+                .contains("converted", "Warning: the store has the writes up to entry", "cut short");
+
+        Files.write(log, Arrays.copyOf(Arrays.copyOf(whole, 3 * 4096), whole.length));
+        assertThat(run("quoratectl storage check DIR/data")).contains("the end of the log is missing");
+
+        Files.write(log, Arrays.copyOf(whole, 8 << 20));
+        flipByte(log, -1);
+        assertThat(run("quoratectl storage check DIR/data"))
+                .startsWith("0 the log ends with an incomplete write")
+                .contains("bytes at offset", "after entry", "no other damage");
+        assertThat(content()).isEqualTo(written);
+        assertThat(run("quoratectl storage check DIR/data")).startsWith("0 no damage");
     }
 
     /** Returns the data directory on a file system on which some of its directories are mount points. */

@@ -37,12 +37,27 @@ public record WalContent(
                 : entries.get(entries.size() - 1).index();
     }
 
+    /** Throws {@link WalDamagedException} if the log ends before the applied index of storage. */
+    public void requireEntry(long applied) {
+        if (applied > lastIndex()) {
+            throw new WalDamagedException(
+                    lastFile(),
+                    end.validEnd(),
+                    "the log ends with entry " + lastIndex() + ", but the store has applied entry " + applied
+                            + ", so the end of the log is missing");
+        }
+    }
+
+    private String lastFile() {
+        return end.segments().get(end.segments().size() - 1).name();
+    }
+
     /** Describes the torn batch that {@link Wal#open} discards; empty if there is none. */
     public Optional<String> tornTail() {
         return end.torn()
                 ? Optional.of("the log ends with an incomplete write, as after a crash: the next start discards "
                         + (end.dataEnd() - end.validEnd()) + " bytes at offset " + end.validEnd() + " of file "
-                        + end.segments().get(end.segments().size() - 1).name() + ", after entry " + lastIndex())
+                        + lastFile() + ", after entry " + lastIndex())
                 : Optional.empty();
     }
 
@@ -53,21 +68,20 @@ public record WalContent(
      * @throws WalDamagedException if the last write is incomplete, or if entries are missing or out of order
      */
     public void requireComplete() {
-        WalSegment last = end.segments().get(end.segments().size() - 1);
         long term = snapshot.term();
         for (Entry entry : entries) {
             if (entry.term() < term) {
                 throw new WalDamagedException(
-                        last.name(), 0, "entry " + entry.index() + " has a lower term than the one before");
+                        lastFile(), 0, "entry " + entry.index() + " has a lower term than the one before");
             }
             term = entry.term();
         }
         if (end.torn()) {
-            throw new WalDamagedException(last.name(), end.validEnd(), "the last write is incomplete");
+            throw new WalDamagedException(lastFile(), end.validEnd(), "the last write is incomplete");
         }
         if (term > state.term() || state.commit() > lastIndex()) {
             throw new WalDamagedException(
-                    last.name(),
+                    lastFile(),
                     end.validEnd(),
                     "the log ends with entry " + lastIndex() + " of term " + term + ", but the member had entry "
                             + state.commit() + " and term " + state.term());

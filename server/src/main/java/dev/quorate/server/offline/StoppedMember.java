@@ -11,6 +11,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.schema.Buckets;
@@ -20,6 +21,7 @@ import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -137,15 +139,39 @@ public final class StoppedMember implements AutoCloseable {
      *     file, and the offset in the log
      */
     public long check(LongConsumer progress) {
-        readLog(StoreReplacement.storedIndex(engine));
+        return check(progress, warning -> {});
+    }
+
+    /** Checks like {@link #check(LongConsumer)}, and reports what the next start will discard. */
+    @API(status = API.Status.INTERNAL)
+    public long check(LongConsumer progress, Consumer<String> warnings) {
+        checkLog(warnings);
         return RowDigest.of(engine, (bucket, key) -> true, progress).rows();
     }
 
-    /** Reads the log, and drops the entries before an index. */
-    private WalContent readLog(long applied) {
+    /**
+     * Checks only the log, and reports what the next start will discard.
+     *
+     * @throws StorageException if the log is missing or damaged
+     */
+    @API(status = API.Status.INTERNAL)
+    public void checkLog(Consumer<String> warnings) {
+        readLog().tornTail().ifPresent(warnings);
+    }
+
+    /** Returns the index of the last entry that the store contains. */
+    @API(status = API.Status.INTERNAL)
+    public long appliedIndex() {
+        return StoreReplacement.storedIndex(engine);
+    }
+
+    /** Reads the log, and keeps only its last entry. */
+    private WalContent readLog() {
         try {
-            return Wal.read(dataDir.wal(), applied, 0)
+            WalContent log = Wal.read(dataDir.wal(), Long.MAX_VALUE, 0)
                     .orElseThrow(() -> new StorageException(noLog(dataDir.wal()), null));
+            log.requireEntry(appliedIndex());
+            return log;
         } catch (WalDamagedException e) {
             throw new StorageException(FailureText.of(e), e);
         }
@@ -159,7 +185,8 @@ public final class StoppedMember implements AutoCloseable {
      * @throws StorageException if the log is missing or damaged
      */
     public boolean hasUnknownCommands() {
-        return readLog(0).entries().stream().anyMatch(StoppedMember::isUnknown);
+        long snapshotIndex = readLog().snapshot().index();
+        return new WalSurvey(dataDir.wal()).findLast(snapshotIndex, StoppedMember::isUnknown) > 0;
     }
 
     private static boolean isUnknown(Entry entry) {
