@@ -412,8 +412,10 @@ class ProcessContractIT {
         return Long.parseLong(status.replaceAll("(?s).*\"DBSize\" : ([0-9]+).*", "$1"));
     }
 
+    /** Native libraries cannot be unpacked to a file, just as they cannot be loaded from a folder with noexec. */
     @Test
-    void notifiesSystemdWhenReady() throws Exception {
+    void notifiesSystemdWhenReadyWithoutUnpackingALibrary() throws Exception {
+        Path noFolder = Files.createFile(work.resolve("no-folder"));
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         CompletableFuture<String> notice = new CompletableFuture<>();
         Path socket = work.resolve("notify");
@@ -431,8 +433,11 @@ class ProcessContractIT {
                     .sync()
                     .channel();
             ServerCommand command = ServerCommand.quorate(work)
+                    .javaOptions("-Dio.netty.native.workdir=" + noFolder + " -Djna.nounpack=true")
                     .process(builder -> builder.environment().put("NOTIFY_SOCKET", socket.toString()));
             try (ServerProcess server = command.start()) {
+                assertThat(Files.readString(Path.of("/proc/" + server.handle().pid() + "/maps")))
+                        .contains("/libjnidispatch.so");
                 assertThat(notice.get(30, TimeUnit.SECONDS)).isEqualTo("READY=1");
                 assertThat(server.handle().isAlive()).isTrue();
             }

@@ -26,7 +26,13 @@ public final class EpollReadyNotice implements ReadinessNotifier {
     @Override
     public void send(String socket) throws IOException {
         if (!Epoll.isAvailable()) {
-            throw new IOException("epoll is not available on this system");
+            Throwable cause = Epoll.unavailabilityCause();
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            throw new IOException("cannot load the native library that sends the notification: " + cause.getMessage()
+                    + "; put -Dio.netty.native.workdir=DIR into QUORATE_JAVA_OPTS, with a directory that permits"
+                    + " execution, or use Type=exec in the unit");
         }
         MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("quorate-notify", true), EpollIoHandler.newFactory());
