@@ -93,6 +93,24 @@ class ProcessContractIT {
     }
 
     @Test
+    void showsItsBuildInTheVersionTheLogAndAMetric() throws IOException, InterruptedException {
+        String printed = Program.run(List.of(OURS, "--version")).out();
+        String version = printed.substring(printed.lastIndexOf(' ')).strip();
+        assertThat(version).containsPattern("\\+\\d{14}\\.");
+        assertThat(Program.run(List.of(OURS, "--version=true")).out()).isEqualTo(printed);
+        try (ServerProcess server = start()) {
+            assertThat(server.log()).anyMatch(line -> line.contains("\"quorate-version\":\"" + version + "\""));
+            HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/metrics"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build();
+            assertThat(HttpClient.newHttpClient()
+                            .send(metrics, HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .contains("quorate_build_info{version=\"" + version + "\"} 1");
+        }
+    }
+
+    @Test
     void printsEtcdVersionFirst() throws IOException, InterruptedException {
         for (String word : List.of("--version", "-version", "--version=true")) {
             Program program = Program.run(List.of(OURS, word));
