@@ -96,6 +96,21 @@ final class RocksUpkeepTest {
         return batch;
     }
 
+    /** The size decides about the alarm NOSPACE, which would outlast the reader. */
+    @Test
+    void omitsReplacedTablesThatAReaderStillUses() {
+        try (RocksEngine engine = open()) {
+            append(engine, 0, 500, 7);
+            engine.compact();
+            long size = engine.sizeOnDisk();
+            try (StorageEngine.Cursor rows = engine.scan(ROWS, Bytes.EMPTY, null, false)) {
+                engine.compact();
+                assertThat(engine.sizeOnDisk()).isLessThan(size * 3 / 2);
+                assertThat(rows.next()).isTrue();
+            }
+        }
+    }
+
     @Test
     void countsTheRowsOfARestore() {
         try (RocksEngine engine = open()) {
