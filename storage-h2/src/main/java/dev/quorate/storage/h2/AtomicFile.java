@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.zip.CRC32C;
@@ -48,7 +47,8 @@ final class AtomicFile extends FileBase {
     private final boolean readOnly;
     private final SummedBlocks blocks;
     private final Opener journalOpener;
-    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Object changing = new Object(); // held for each write, truncation and sync; taken before lock
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(); // excludes readers, but not during a sync
     private final TreeMap<Long, byte[]> written = new TreeMap<>();
     private @Nullable FileChannel journal;
     private long size;
@@ -102,14 +102,18 @@ final class AtomicFile extends FileBase {
         if (magic != MAGIC || count < 0 || length > journalSize) {
             return;
         }
-        ByteBuffer all = ByteBuffer.allocate((int) length);
-        readFully(from, all, 0);
-        if (all.getInt(HEAD - 4) != (int) checksum(all.array(), all.limit()).getValue()) {
-            return;
-        }
+        ByteBuffer list = ByteBuffer.allocate(HEAD + count * Long.BYTES);
+        readFully(from, list, 0);
+        CRC32C sum = checksum(list.array(), list.limit());
         for (int i = 0; i < count; i++) {
-            int at = HEAD + count * Long.BYTES + i * BLOCK;
-            written.put(all.getLong(HEAD + i * Long.BYTES), Arrays.copyOfRange(all.array(), at, at + BLOCK));
+            byte[] block = new byte[BLOCK];
+            readFully(from, ByteBuffer.wrap(block), list.limit() + (long) i * BLOCK);
+            sum.update(block);
+            written.put(list.getLong(HEAD + i * Long.BYTES), block);
+        }
+        if (list.getInt(HEAD - 4) != (int) sum.getValue()) {
+            written.clear();
+            return;
         }
         checkRecovered(sizeThen);
         if (count > 0 && !readOnly) {
@@ -161,17 +165,16 @@ final class AtomicFile extends FileBase {
 
     @Override
     public void force(boolean metadata) throws IOException {
-        lock.writeLock().lock();
-        try {
-            check();
-            if (changed && !readOnly) {
-                sync();
+        synchronized (changing) {
+            try {
+                check();
+                if (changed && !readOnly) {
+                    sync();
+                }
+            } catch (IOException e) {
+                failure = e;
+                throw e;
             }
-        } catch (IOException e) {
-            failure = e;
-            throw e;
-        } finally {
-            lock.writeLock().unlock();
         }
     }
 
@@ -181,6 +184,7 @@ final class AtomicFile extends FileBase {
         }
     }
 
+    /** Readers continue meanwhile: they take the blocks that are being written from memory. */
     private void sync() throws IOException {
         FileChannel to = journal;
         if (to == null) {
@@ -207,7 +211,12 @@ final class AtomicFile extends FileBase {
         writeFully(to, run.flip(), at);
         to.force(true);
         blocks.write(written, size);
-        written.clear();
+        lock.writeLock().lock();
+        try {
+            written.clear();
+        } finally {
+            lock.writeLock().unlock();
+        }
         changed = false;
         reset(to);
     }
@@ -260,12 +269,18 @@ final class AtomicFile extends FileBase {
 
     @Override
     public int write(ByteBuffer source, long at) throws IOException {
-        lock.writeLock().lock();
-        try {
+        synchronized (changing) {
             check();
             if (at > 0 && written.size() > BLOCKS_MAX) {
                 force(true); // never between a chunk and the header at 0 that refers to it
             }
+            return writeToMemory(source, at);
+        }
+    }
+
+    private int writeToMemory(ByteBuffer source, long at) throws IOException {
+        lock.writeLock().lock();
+        try {
             int total = source.remaining();
             for (long gap = SummedBlocks.blocks(size); gap < at / CONTENT; gap++) {
                 written.put(gap, new byte[BLOCK]); // every block of the file has a checksum
@@ -301,17 +316,19 @@ final class AtomicFile extends FileBase {
 
     @Override
     public FileChannel truncate(long length) throws IOException {
-        lock.writeLock().lock();
-        try {
-            check();
-            if (length < size) {
-                written.tailMap(SummedBlocks.blocks(length), true).clear();
-                size = length;
-                changed = true;
+        synchronized (changing) {
+            lock.writeLock().lock();
+            try {
+                check();
+                if (length < size) {
+                    written.tailMap(SummedBlocks.blocks(length), true).clear();
+                    size = length;
+                    changed = true;
+                }
+                return this;
+            } finally {
+                lock.writeLock().unlock();
             }
-            return this;
-        } finally {
-            lock.writeLock().unlock();
         }
     }
 

@@ -11,13 +11,19 @@ import dev.quorate.api.mutation.Mutations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32C;
+import org.h2.store.fs.FileBaseDefault;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Recovery from journals that have any numbers, and a correct checksum. */
+/** Recovery from journals that have any numbers, and a correct checksum; reads during a sync. */
 @Timeout(120)
 class AtomicFileTest {
     private static final long MAGIC = 0x51554F_4A524E_3102L;
@@ -89,6 +95,64 @@ class AtomicFileTest {
             assertThatThrownBy(() -> recover(head, readOnly))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(message);
+        }
+    }
+
+    @Test
+    void servesReadsDuringASync() throws IOException {
+        CrashDisk disk = new CrashDisk(new Random(0));
+        ByteBuffer read = ByteBuffer.allocate(2 * CONTENT);
+        AtomicReference<@Nullable AtomicFile> syncing = new AtomicReference<>();
+        FileChannel journal = new FileChannelWithSlowSync(new CrashDiskPath(disk, "journal").open("rw"), () -> {
+            AtomicFile file = syncing.getAndSet(null);
+            return file == null ? 0 : file.read(read, 0);
+        });
+        try (AtomicFile atomic = new AtomicFile(new CrashDiskPath(disk, "file").open("rw"), false, () -> journal)) {
+            assertThat(atomic.tryLock(0, Long.MAX_VALUE, false)).isNotNull();
+            atomic.write(ByteBuffer.wrap(block(0, 1), 0, CONTENT), 0);
+            atomic.force(true);
+            atomic.write(ByteBuffer.wrap(block(1, 2), 0, CONTENT), CONTENT);
+            syncing.set(atomic);
+            atomic.force(true);
+        }
+        assertThat(new byte[] {read.get(0), read.get(CONTENT)}).containsExactly(1, 2);
+    }
+
+    /** File whose sync ends only after a task has run on another thread. */
+    private static final class FileChannelWithSlowSync extends FileBaseDefault {
+        private final FileChannel file;
+        private final Callable<Integer> task;
+
+        FileChannelWithSlowSync(FileChannel file, Callable<Integer> task) {
+            this.file = file;
+            this.task = task;
+        }
+
+        @Override
+        public void force(boolean metadata) {
+            FutureTask<Integer> result = new FutureTask<>(task);
+            new Thread(result, "reader").start();
+            assertThat(result).succeedsWithin(Duration.ofSeconds(30));
+        }
+
+        @Override
+        public int read(ByteBuffer target, long at) throws IOException {
+            return file.read(target, at);
+        }
+
+        @Override
+        public int write(ByteBuffer source, long at) throws IOException {
+            return file.write(source, at);
+        }
+
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        protected void implTruncate(long size) throws IOException {
+            file.truncate(size);
         }
     }
 
