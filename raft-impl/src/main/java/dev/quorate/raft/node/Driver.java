@@ -167,6 +167,7 @@ final class Driver {
     void tick() {
         slowFollowers.tick();
         retries.tick();
+        snapshots.tick(config.times().tick(), core.appliedIndex());
     }
 
     /** Called with the last entry that is durable in storage. */

@@ -2,13 +2,14 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.spi.StateMachine;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * Decides when the log records a snapshot, so that it can be truncated. This is due after a number or a size of applied
  * entries, or if the state machine requests it. The snapshot has the last index that is durable in storage. If storage
- * lags far behind, it is flushed on a separate thread.
+ * lags far behind, or for a minute, it is flushed on a separate thread.
  *
  * <p>The size counts because a start reads the entries that are not durable in storage into memory.
  *
@@ -17,6 +18,9 @@ import java.util.function.LongConsumer;
 final class SnapshotTrigger {
     /** Storage is flushed if it lags behind by more than this number of snapshot intervals. */
     private static final int LAG_SNAPSHOTS_MAX = 5;
+
+    /** An entry is durable in storage within two of these intervals. That limits the loss if the log is damaged. */
+    private static final Duration LAG_CHECK_INTERVAL = Duration.ofSeconds(30);
 
     private final StateMachine stateMachine;
     private final long interval;
@@ -31,6 +35,10 @@ final class SnapshotTrigger {
     private long bytesIndex; // applied index at the last query that was due by size
     private boolean dueByBytes; // whether the query in progress is due by size or requested
     private boolean requested; // the state machine has requested a snapshot, and storage was not queried yet
+    private long nanosSinceCheck;
+    private long checkedIndex; // applied index at the last check of the lag
+    private long flushedIndex; // storage was flushed after this entry was applied
+    private volatile boolean overdue;
     private volatile boolean lags;
     private volatile boolean queryRequested;
 
@@ -97,16 +105,35 @@ final class SnapshotTrigger {
         worker.wake();
     }
 
-    private void queryStorage() {
-        if (!queryRequested) {
+    /**
+     * Called for each tick. Flushes storage if it lacks an entry that was applied before the previous check. The flush
+     * also reports a failure of the engine's own commits, which an idle member would not notice.
+     */
+    void tick(Duration tick, long appliedIndex) {
+        nanosSinceCheck += tick.toNanos();
+        if (nanosSinceCheck < LAG_CHECK_INTERVAL.toNanos()) {
             return;
         }
-        queryRequested = false;
+        nanosSinceCheck = 0;
+        if (checkedIndex > flushedIndex && checkedIndex > stateMachine.durableIndex()) {
+            flushedIndex = appliedIndex;
+            overdue = true;
+            worker.wake();
+        }
+        checkedIndex = appliedIndex;
+    }
+
+    private void queryStorage() {
+        boolean query = queryRequested;
         try {
-            if (lags) {
+            if (overdue || (query && lags)) {
+                overdue = false;
                 stateMachine.flush();
             }
-            onDue.accept(stateMachine.durableIndex());
+            if (query) {
+                queryRequested = false;
+                onDue.accept(stateMachine.durableIndex());
+            }
         } catch (RuntimeException | Error e) {
             onFailure.accept(e);
         }

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,25 @@ final class SnapshotTriggerTest {
         assertThat(due).containsExactly(6L, 8L);
     }
 
+    @Test
+    void flushesStorageThatIsBehindForAMinute() {
+        tickFor(120, 5);
+        assertThat(machine.flushes).as("storage is current").isZero();
+        tickFor(30, 6);
+        assertThat(machine.flushes).as("storage may commit by itself").isZero();
+        tickFor(30, 6);
+        assertThat(machine.durable).isEqualTo(6);
+        tickFor(300, 7);
+        assertThat(machine.flushes).as("one more for an entry that leaves the store unchanged").isEqualTo(2);
+        assertThat(due).as("snapshots").isEmpty();
+    }
+
+    private void tickFor(int seconds, long appliedIndex) {
+        for (int i = 0; i < seconds; i++) {
+            trigger.tick(Duration.ofSeconds(1), appliedIndex);
+        }
+    }
+
     /**
      * Runs its task on the thread that wakes it.
      *
@@ -82,6 +102,7 @@ final class SnapshotTriggerTest {
     private final class Machine implements StateMachine {
         private boolean requested;
         private long durable = 5;
+        private int flushes;
 
         @Override
         public boolean takeSnapshotRequest() {
@@ -92,6 +113,7 @@ final class SnapshotTriggerTest {
 
         @Override
         public void flush() {
+            flushes++;
             durable = due.isEmpty() ? 6 : 8;
         }
 
