@@ -99,6 +99,7 @@ class UnusualDataDirTest {
 
         Files.write(log, Arrays.copyOf(Arrays.copyOf(whole, 3 * 4096), whole.length));
         assertThat(run("quoratectl storage check DIR/data")).contains("the end of the log is missing");
+        assertThatThrownBy(this::content).hasStackTraceContaining("the end of the log is missing");
 
         Files.write(log, Arrays.copyOf(whole, 8 << 20));
         flipByte(log, -1);

@@ -184,11 +184,19 @@ record StoredMember(
                 return RaftBootstrap.of(again.initialMembers());
             }
         }
+        log.requireEntry(applied);
         SnapshotMark mark = log.snapshot();
         if (applied > 0 && applied == mark.index() && mark.confState().equals(ConfState.EMPTY)) {
             // The snapshot records of etcd 3.4 name no members, and a member without them holds no election.
             mark = new SnapshotMark(mark.index(), mark.term(), stored);
             log = new WalContent(log.memberId(), log.clusterId(), mark, log.entries(), log.state(), log.end());
+        }
+        long commit = Math.max(log.state().commit(), applied);
+        if (config.cluster().forceNew() && commit < log.lastIndex()) {
+            LOG.atWarn()
+                    .addKeyValue("commit-index", commit)
+                    .addKeyValue("discarded-entries", log.lastIndex() - commit)
+                    .log("--force-new-cluster discards the entries that are not known to be committed");
         }
         return config.cluster().forceNew() ? RaftBootstrap.alone(log, applied, stored) : RaftBootstrap.of(log);
     }
