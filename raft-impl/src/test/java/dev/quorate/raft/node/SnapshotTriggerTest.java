@@ -60,7 +60,9 @@ final class SnapshotTriggerTest {
         tickFor(30, 6);
         assertThat(machine.durable).isEqualTo(6);
         tickFor(300, 7);
-        assertThat(machine.flushes).as("one more for an entry that leaves the store unchanged").isEqualTo(2);
+        assertThat(machine.flushes)
+                .as("one more for an entry that leaves the store unchanged")
+                .isEqualTo(2);
         assertThat(due).as("snapshots").isEmpty();
     }
 
