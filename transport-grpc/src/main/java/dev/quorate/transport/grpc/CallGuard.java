@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.channel.ChannelHandlerContext;
+import java.io.IOException;
 import java.util.Locale;
 import org.slf4j.Logger;
 
@@ -44,7 +45,15 @@ record CallGuard(FaultHandler faults) {
     /** Closes a connection after its handler has thrown an exception. */
     void failed(ChannelHandlerContext connection, Throwable cause) {
         report(cause);
+        if (!isCausedByTheClient(cause)) {
+            LOG.atWarn().setCause(cause).log("closing client connection after an unexpected failure");
+        }
         connection.close();
+    }
+
+    /** Returns whether the socket has failed, or TLS has refused its bytes. */
+    private static boolean isCausedByTheClient(Throwable failure) {
+        return failure instanceof IOException || failure.getCause() instanceof IOException;
     }
 
     /** Stops the member if the cause is an {@link Error}. */

@@ -66,6 +66,7 @@ final class ClientConnections {
     private final Set<Entry> silent = new LinkedHashSet<>();
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private boolean lacksDescriptors;
+    private boolean lacksMemory;
 
     ClientConnections(int silentMax, long socketsMax, AtomicInteger sockets, MemoryShare share) {
         this.silentMax = silentMax;
@@ -100,12 +101,27 @@ final class ClientConnections {
 
     /** Takes the descriptor and the memory of a connection unless it has them, and returns whether there is room. */
     boolean reserve(Channel connection) {
-        if (!connection.hasAttr(RESERVED) && findDescriptor() && take(2 * CONNECTION_BYTES, share.limitBytes())) {
+        if (!connection.hasAttr(RESERVED) && findDescriptor() && findMemory()) {
             connection.attr(RESERVED).set(true);
             sockets.incrementAndGet();
             connection.closeFuture().addListener(closed -> sockets.decrementAndGet());
         }
         return connection.hasAttr(RESERVED);
+    }
+
+    /** Takes the memory of a connection, and returns whether there is room. */
+    private synchronized boolean findMemory() {
+        boolean taken = take(2 * CONNECTION_BYTES, share.limitBytes());
+        if (!lacksMemory && !taken) {
+            lacksMemory = true;
+            LOG.atWarn()
+                    .addKeyValue("connections", all.size())
+                    .log("the memory for connections is used up and none is idle, so new ones wait; raise the heap");
+        } else if (lacksMemory && share.usedBytes() < share.limitBytes() / 4 * 3) {
+            lacksMemory = false;
+            LOG.atInfo().addKeyValue("connections", all.size()).log("there is memory for connections again");
+        }
+        return taken;
     }
 
     /** Returns whether a further socket may stay open. Closes an idle connection if that is needed. */

@@ -6,6 +6,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.ListenerSettings;
@@ -83,7 +84,8 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
             sets.add(V2Routes.disabled());
         }
         start(localAddress, AccessRules.of(http), http.gateway(), services.memory(), running -> {
-            Executor pool = task -> running.executeBlocking(Executors.callable(task), false);
+            Executor pool = task -> running.executeBlocking(Executors.callable(task), false)
+                    .onFailure(failure -> LOG.warn("a task of the HTTP endpoint failed", failure));
             if (http.console()) {
                 sets.add(http.gateway() ? new ConsoleRoutes(pool) : ConsoleRoutes.withoutGateway());
             }
@@ -176,7 +178,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         try {
             outcome.toCompletionStage().toCompletableFuture().get(secondsMax, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the HTTP endpoint failed: " + e.getCause(), e.getCause());
+            throw new IllegalStateException("the HTTP endpoint failed: " + FailureText.of(e), e.getCause());
         } catch (TimeoutException e) {
             throw new IllegalStateException("the HTTP endpoint did not start or stop within " + secondsMax + " s", e);
         } catch (InterruptedException e) {

@@ -25,6 +25,9 @@ final class Dialer {
     /** Lets callbacks of the previous attempt run first. */
     private static final long IMMEDIATE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Failed attempts after which the cause is logged, about five seconds. Members rarely start at the same time. */
+    private static final int FAILURES_UNTIL_WARNING = 13;
+
     private final GrpcPeer peer;
     private final PeerContext context;
     private volatile List<PeerUrl> urls = List.of(); // also read by other threads
@@ -111,7 +114,13 @@ final class Dialer {
     private void failed(PeerUrl url, String reason, boolean refused) {
         attempt = null;
         urlIndex = (urlIndex + 1) % urls.size();
-        failures++;
+        if (++failures == FAILURES_UNTIL_WARNING) {
+            LOG.atWarn()
+                    .addKeyValue("remote-peer-id", Long.toHexString(peer.id()))
+                    .addKeyValue("remote-peer-url", url)
+                    .addKeyValue("error", reason)
+                    .log("cannot connect to remote peer; retrying");
+        }
         boolean allFailed = failures >= urls.size();
         if (refused) {
             peer.connectionRefused(url);

@@ -56,7 +56,7 @@ final class GrpcSnapshotSender extends SnapshotSender {
 
     /** Opens the call at the first address where the member accepts it. */
     private SnapshotCall connect() throws IOException, InterruptedException {
-        IOException last = new IOException("no known address");
+        IOException last = new IOException("cannot resolve " + urls);
         for (ResolvedAddress address : resolve()) {
             SnapshotCall call = new SnapshotCall(address, peer, context);
             try {

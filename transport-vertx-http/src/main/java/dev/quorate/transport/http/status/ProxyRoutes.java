@@ -3,6 +3,7 @@ package dev.quorate.transport.http.status;
 
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.RouteSet;
@@ -43,7 +44,8 @@ public final class ProxyRoutes implements RouteSet {
                 "/metrics",
                 request -> services.memberMetrics()
                         .thenApply(text -> StatusRoutes.metrics(request, text))
-                        .exceptionally(failure -> Page.error(INTERNAL_ERROR, "Internal server error")),
+                        .exceptionally(failure ->
+                                Page.error(INTERNAL_ERROR, "Internal server error: " + FailureText.of(failure))),
                 "/health",
                 Handler.only("GET", request -> healthPages.health(request.query())),
                 "/proxy/metrics",
