@@ -93,7 +93,8 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                         RemoteMembers.REQUIRED_TIMEOUT_NANOS)
                 .orElseThrow(() -> new BootException(
                         "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                                + " the given URLs"));
+                                + " the given URLs. Check the URLs in initial-cluster, and start this member again"
+                                + " when another one runs"));
         if (found.members().isEmpty()) {
             throw new BootException("cannot fetch cluster info from peer urls: failed to get raft cluster member(s)"
                     + " from the given URLs");
