@@ -15,14 +15,15 @@ import java.util.function.BooleanSupplier;
 
 /** Connection to the members of a cluster. It uses one member and switches to the next one after a failure. */
 final class ClusterConnection implements Client.Connection {
-    private static final int RESPONSE_MILLIS_MAX = 4_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     private final List<ManagedChannel> channels;
     private final BooleanSupplier open;
+    private final Workload.Pace pace;
     private int current;
 
-    ClusterConnection(List<ManagedChannel> channels, int first, BooleanSupplier open) {
+    ClusterConnection(List<ManagedChannel> channels, int first, BooleanSupplier open, Workload.Pace pace) {
+        this.pace = pace;
         this.channels = channels;
         this.current = first % channels.size();
         this.open = open;
@@ -35,7 +36,8 @@ final class ClusterConnection implements Client.Connection {
 
     @Override
     public Message call(Message request) {
-        return Rpc.call(channels.get(current), request, RESPONSE_MILLIS_MAX);
+        Conditions.pause(pace.pause());
+        return Rpc.call(channels.get(current), request, pace.responseMillisMax());
     }
 
     /** Switches to the next member. The current one may be down, without a leader, or unreachable. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class Member {
     private final Path work;
     private final List<String> extraFlags;
     private List<String> clusterFlags = List.of();
+    private Consumer<ServerCommand> adjustment = command -> {};
     private @Nullable ServerProcess process;
 
     public Member(
@@ -77,14 +79,20 @@ public final class Member {
         if (process != null && process.handle().isAlive()) {
             throw new IllegalStateException(name + " is running");
         }
-        process = ServerCommand.of(program, work)
+        ServerCommand command = ServerCommand.of(program, work)
                 .member(name, peerUrl())
                 .clients("http://" + endpoint(), CLIENT_PORT)
                 .flags("--initial-cluster-token=etcd-cluster-1")
                 .flags(clusterFlags)
-                .flags(extraFlags)
-                .process(builder -> builder.command().addAll(0, commandPrefix))
+                .flags(extraFlags);
+        adjustment.accept(command);
+        process = command.process(builder -> builder.command().addAll(0, commandPrefix))
                 .spawn();
+    }
+
+    /** Changes the command of all later starts. Replaces the previous change. */
+    public void adjust(Consumer<ServerCommand> change) {
+        adjustment = change;
     }
 
     /** Stops the member and starts another program with the same flags on its data directory. */
@@ -114,7 +122,8 @@ public final class Member {
         return Objects.requireNonNull(process, () -> name + " was never started");
     }
 
-    boolean isRunning() {
+    /** Returns whether the process of the last start is alive. */
+    public boolean isRunning() {
         return process != null && process.handle().isAlive();
     }
 

@@ -17,6 +17,12 @@ import dev.quorate.wire.etcdserverpb.LeaseLeasesRequest;
 import dev.quorate.wire.etcdserverpb.LeaseLeasesResponse;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeResponse;
+import dev.quorate.wire.etcdserverpb.MemberAddRequest;
+import dev.quorate.wire.etcdserverpb.MemberAddResponse;
+import dev.quorate.wire.etcdserverpb.MemberListRequest;
+import dev.quorate.wire.etcdserverpb.MemberListResponse;
+import dev.quorate.wire.etcdserverpb.MemberRemoveRequest;
+import dev.quorate.wire.etcdserverpb.MemberRemoveResponse;
 import dev.quorate.wire.etcdserverpb.PutRequest;
 import dev.quorate.wire.etcdserverpb.PutResponse;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
@@ -55,6 +61,9 @@ public final class Rpc {
             method(LeaseGrantRequest.class, "Lease/LeaseGrant", LeaseGrantResponse.getDefaultInstance()),
             method(LeaseRevokeRequest.class, "Lease/LeaseRevoke", LeaseRevokeResponse.getDefaultInstance()),
             method(LeaseLeasesRequest.class, "Lease/LeaseLeases", LeaseLeasesResponse.getDefaultInstance()),
+            method(MemberAddRequest.class, "Cluster/MemberAdd", MemberAddResponse.getDefaultInstance()),
+            method(MemberListRequest.class, "Cluster/MemberList", MemberListResponse.getDefaultInstance()),
+            method(MemberRemoveRequest.class, "Cluster/MemberRemove", MemberRemoveResponse.getDefaultInstance()),
             method(HashKVRequest.class, "Maintenance/HashKV", HashKVResponse.getDefaultInstance()),
             method(DefragmentRequest.class, "Maintenance/Defragment", DefragmentResponse.getDefaultInstance()));
 
