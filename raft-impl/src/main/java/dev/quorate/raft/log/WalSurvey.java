@@ -55,6 +55,20 @@ public final class WalSurvey {
         return found[0];
     }
 
+    /**
+     * Passes on the entries in the order of writing, also those that were replaced later. The data of an entry is valid
+     * only during the call.
+     *
+     * @param afterIndex files whose entries end at or before this index are skipped
+     */
+    public void forEach(long afterIndex, Consumer<Entry> action) {
+        for (int i = 0; i < segments.size(); i++) {
+            if (i + 1 == segments.size() || segments.get(i + 1).firstIndex() > afterIndex) {
+                read(i, action);
+            }
+        }
+    }
+
     private WalReader read(int which, Consumer<Entry> onEntry) {
         try {
             return WalReader.read(files, segments.get(which).name(), which == segments.size() - 1, onEntry);

@@ -42,8 +42,8 @@ public final class LoggedMembers {
     private final Membership logged;
 
     /**
-     * Begins at a snapshot. Raft's configuration decides who votes, because etcd 3.5.16 stores a learner as a voter
-     * when its peer URLs change.
+     * Starts at a snapshot. The voters are those of Raft's configuration, because etcd 3.5.16 stores a learner as a
+     * voter when its peer URLs change.
      *
      * @param raft configuration of the snapshot; empty in the records of etcd 3.4
      * @param v2Store JSON of the snapshot's v2 store; the rows supply what it lacks
@@ -108,7 +108,7 @@ public final class LoggedMembers {
             if (member == null) { // not marked as removed: in etcd 3.4 the rows can be ahead of the applied index
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(id));
             } else {
-                batch.put(Buckets.MEMBERS, MemberRecords.key(id), MemberRecords.encode(member));
+                batch.put(Buckets.MEMBERS, MemberRecords.key(id), MemberRecords.encode(member, rows.hasStarted(id)));
             }
             LOG.atWarn()
                     .addKeyValue("member-id", Long.toHexString(id))

@@ -7,7 +7,6 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
@@ -22,6 +21,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 
@@ -39,16 +41,26 @@ final class MemberRows {
             return;
         }
         long applied = StoreReplacement.storedIndex(engine);
-        LoggedMembers members = new LoggedMembers(engine, snapshot.confState(), v2Store(directory, snapshot));
-        for (Entry entry : Wal.read(directory.wal()).orElseThrow().entries()) {
-            if (entry.index() > applied) {
-                break;
-            } else if (entry.type() == EntryType.CONF_CHANGE) {
-                members.change(entry);
-            } else if (command(entry) instanceof Command.ClusterMemberAttrSet attributes) {
-                members.publish(attributes);
+        NavigableMap<Long, Consumer<LoggedMembers>> steps = new TreeMap<>();
+        log.forEach(snapshot.index(), entry -> {
+            long index = entry.index();
+            steps.tailMap(index, true).clear(); // a later leader has replaced these entries
+            if (index <= snapshot.index() || index > applied) {
+                return;
             }
-        }
+            if (entry.type() == EntryType.CONF_CHANGE) {
+                Entry copy = new Entry(
+                        entry.term(),
+                        index,
+                        entry.type(),
+                        Bytes.wrap(entry.data().toArray()));
+                steps.put(index, members -> members.change(copy));
+            } else if (command(entry) instanceof Command.ClusterMemberAttrSet attributes) {
+                steps.put(index, members -> members.publish(attributes));
+            }
+        });
+        LoggedMembers members = new LoggedMembers(engine, snapshot.confState(), v2Store(directory, snapshot));
+        steps.values().forEach(step -> step.accept(members));
         members.correctRows();
     }
 
