@@ -176,6 +176,28 @@ class OneConnectionIT {
                 "the end of the watches", () -> get("/metrics").contains("\netcd_debugging_mvcc_watch_stream_total 0"));
     }
 
+    @Test
+    void endsUnreadWatchesOfTheGatewayAndKeepsTheConnection() throws Exception {
+        List<Stream> watches = new ArrayList<>();
+        for (int i = 0; i < 60; i++) {
+            Stream watch = watchOfGateway("unread");
+            watch.awaitText("created");
+            watch.pause();
+            watches.add(watch);
+        }
+        put("unread", "x".repeat(500_000));
+        client.await(() -> watches.stream().anyMatch(watch -> watch.reset));
+        assertThat(get("/health")).isEqualTo(HEALTHY);
+    }
+
+    @Test
+    void returnsTheMemoryOfPagesThatAreCancelledAtOnce() throws Exception {
+        for (int i = 0; i < 2000; i++) {
+            client.open(request("GET", "/version"), true).cancel();
+        }
+        Conditions.await("room for a page", () -> get("/health").equals(HEALTHY));
+    }
+
     /** The gateway refuses a certificate that names a user, which shows that it has got the name. */
     @Test
     void knowsTheCertificateInCallsAndPages() throws Exception {
