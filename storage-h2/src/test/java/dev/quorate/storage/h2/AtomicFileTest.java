@@ -119,6 +119,7 @@ class AtomicFileTest {
     }
 
     /** File whose sync ends only after a task has run on another thread. */
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // has no state of its own
     private static final class FileChannelWithSlowSync extends FileBaseDefault {
         private final FileChannel file;
         private final Callable<Integer> task;
