@@ -31,9 +31,9 @@ import org.slf4j.Logger;
  * Keeps a member that has lost its data directory out of Raft.
  *
  * <p>Such a member derives its former id from its settings, but has forgotten its votes and the writes that it
- * confirmed. Only its peers can tell it from a new member, and they may start later. So a member of a new cluster asks
- * each peer that appears, and takes part in Raft once enough of them for a majority have answered that it has never
- * started. No election could succeed earlier. Thread-safe.
+ * confirmed. Only its peers can distinguish it from a new member, and they may start later. So a member of a new
+ * cluster asks each peer that appears, and takes part in Raft once enough of them for a majority have answered that it
+ * has never started. No election could succeed earlier. Thread-safe.
  */
 final class Admission {
     private static final Logger LOG = Logs.of(Admission.class);
@@ -55,7 +55,7 @@ final class Admission {
     }
 
     /**
-     * Begins to ask the peers. A refusal fails the member.
+     * Asks the peers. A refusal fails the member.
      *
      * @param members the initial members; empty if this member has been in an election
      * @return completes when the member may take part in Raft
