@@ -95,14 +95,12 @@ test('shows that keys fill their share of the memory, until they are compacted',
   await page.getByRole('group', { name: 'Memory of keys' }).getByText(/B of 6\.4 MiB/).waitFor();
   assert.equal(await problem.count(), 0);
 
-  const fill = async (name, length) => {
-    for (let i = 0; i < 2000; i++) await member.put(`${name}${i}`.padEnd(length, 'k'), '');
-  };
-  await assert.rejects(fill('long', 20000), /database space exceeded/);
-  await assert.rejects(fill('short', 1000), /database space exceeded/);
+  await assert.rejects(async () => {
+    for (let i = 0; i < 200; i++) await member.put(`long${i}`.padEnd(20000, 'k'), '');
+  }, /database space exceeded/);
   await problem.waitFor();
 
-  await member.call('/v3/kv/deleterange', { key: base64('l'), range_end: base64('t') });
+  await member.call('/v3/kv/deleterange', { key: base64('l'), range_end: base64('m') });
   const { header } = await member.call('/v3/maintenance/status');
   await member.call('/v3/kv/compaction', { revision: header.revision, physical: true });
   await problem.waitFor({ state: 'detached' });

@@ -58,6 +58,7 @@ public final class KeyMemory {
     private final MemoryShare deletions;
     private final AtomicBoolean reported = new AtomicBoolean();
     private volatile long historyBytes;
+    private volatile long refusedBytes; // need of the last refused request, until the share is far from its limit
 
     /**
      * Counts the restored store, even if it exceeds the share.
@@ -88,13 +89,15 @@ public final class KeyMemory {
         stored.set(index.totalBytes() + lessor.sizeBytes() + Math.min(rowBytes.getAsLong(), rowBytesMax(share)));
         if (isFarFromLimit() && reported.get()) {
             reported.set(false);
+            refusedBytes = 0;
             LOG.info("keys and leases use less than half of their share of the memory again");
         }
     }
 
     /** Returns the cause and the remedy while the share refuses some or all new keys. */
     public Optional<String> problem() {
-        return enforced && share.usedBytes() + SMALL_BYTES > largeBytesMax() ? Optional.of(FULL) : Optional.empty();
+        boolean full = share.usedBytes() + Math.max(SMALL_BYTES, refusedBytes) > largeBytesMax();
+        return enforced && full ? Optional.of(FULL) : Optional.empty();
     }
 
     private long largeBytesMax() {
@@ -126,7 +129,7 @@ public final class KeyMemory {
         }
         return share.tryTake(Lessor.LEASE_BYTES)
                 ? holding(share, Lessor.LEASE_BYTES, proposal)
-                : access.asUser(this::noSpace);
+                : access.asUser(() -> noSpace(Lessor.LEASE_BYTES));
     }
 
     /** Proposes a write if it has room. Only a caller with the permissions for it learns that it has none. */
@@ -175,7 +178,7 @@ public final class KeyMemory {
         }
         return share.tryTake(bytes, bytes <= SMALL_BYTES ? share.limitBytes() : largeBytesMax())
                 ? holding(share, bytes, proposal)
-                : access.permitted(request, this::noSpace);
+                : access.permitted(request, () -> noSpace(bytes));
     }
 
     /** A deletion that exhausts the heap would do so again at every start, and on every member. */
@@ -215,7 +218,8 @@ public final class KeyMemory {
         return released;
     }
 
-    private <R> CompletableFuture<R> noSpace() {
+    private <R> CompletableFuture<R> noSpace(long bytes) {
+        refusedBytes = bytes;
         if (!reported.getAndSet(true)) {
             LOG.atWarn()
                     .addKeyValue("used-bytes", share.usedBytes())
