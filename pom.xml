@@ -18,30 +18,30 @@
 
   <modules>
     <module>core-api</module>
-    <module>files</module>
+    <module>support/files</module>
     <module>library</module>
     <module>core-mvcc</module>
     <module>raft-spi</module>
     <module>raft-impl</module>
-    <module>wire</module>
+    <module>support/wire</module>
     <module>storage-h2</module>
     <module>storage-rocksdb</module>
     <module>storage-bbolt</module>
-    <module>snapshot-bbolt</module>
-    <module>security</module>
+    <module>addons/snapshot-bbolt</module>
+    <module>support/security</module>
     <module>server</module>
-    <module>keys-v2</module>
+    <module>support/keys-v2</module>
     <module>migrate-v2</module>
-    <module>transport-peer</module>
+    <module>support/transport-peer</module>
     <module>transport-grpc</module>
     <module>transport-vertx-http</module>
     <module>client</module>
     <module>ctl</module>
-    <module>discovery</module>
-    <module>proxy</module>
-    <module>integrations/shaded</module>
-    <module>integrations/junit</module>
-    <module>integrations/spring-boot-starter</module>
+    <module>addons/discovery</module>
+    <module>addons/proxy</module>
+    <module>addons/shaded</module>
+    <module>addons/junit</module>
+    <module>addons/spring-boot-starter</module>
     <module>bom</module>
   </modules>
 
@@ -196,7 +196,7 @@
     <testOutputDirectory>${project.build.directory}/test-${classes.folder}</testOutputDirectory>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <resource><directory>${project.basedir}/..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+      <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
     </resources>
     <pluginManagement>
       <plugins>

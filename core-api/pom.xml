@@ -18,7 +18,7 @@
   <build>
     <testResources>
       <testResource><directory>src/test/resources</directory></testResource>
-      <testResource><directory>${project.basedir}/..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></testResource>
+      <testResource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></testResource>
     </testResources>
     <plugins>
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions></plugin>

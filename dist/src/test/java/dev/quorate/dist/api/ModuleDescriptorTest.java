@@ -22,12 +22,16 @@ class ModuleDescriptorTest {
     private static final Path TOP = Path.of("..");
     private static final String SOURCES = "src/main/java";
     private static final String SERVICES = "src/main/resources/META-INF/services";
-    private static final Map<Path, Set<String>> IMPORTS = list(TOP)
+    private static final Map<Path, Set<String>> IMPORTS = modules()
             .filter(ModuleDescriptorTest::isLibrary)
             .collect(Collectors.toMap(module -> module, ModuleDescriptorTest::importedPackages));
 
+    private static Stream<Path> modules() {
+        return matches("<module>([^<]+)", read(TOP.resolve("pom.xml"))).stream().map(TOP::resolve);
+    }
+
     static Stream<Path> described() {
-        return list(TOP).filter(module -> Files.exists(descriptor(module)));
+        return modules().filter(module -> Files.exists(descriptor(module)));
     }
 
     @ParameterizedTest
@@ -50,7 +54,7 @@ class ModuleDescriptorTest {
     void usesEachServiceThatItLooksUp(Path module) {
         String code = sources(module).map(ModuleDescriptorTest::read).collect(Collectors.joining());
         List<String> literals = matches("(\\w+)\\.class\\b", code);
-        List<String> lookedUp = list(TOP)
+        List<String> lookedUp = modules()
                 .flatMap(provider -> list(provider.resolve(SERVICES)))
                 .map(file -> String.valueOf(file.getFileName()))
                 .filter(service -> literals.contains(service.substring(service.lastIndexOf('.') + 1)))

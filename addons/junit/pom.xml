@@ -36,7 +36,7 @@
 
   <build>
     <resources>
-      <resource><directory>${project.basedir}/../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+      <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
     </resources>
     <plugins>
       <plugin>

@@ -2,19 +2,20 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
-  <artifactId>quorate-snapshot-bbolt</artifactId>
-  <name>Quorate snapshot-bbolt</name>
-  <description>Deprecated: depend on quorate-storage-bbolt, which this artifact brings.</description>
+  <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>quorate-keys-v2</artifactId>
+  <name>Quorate keys-v2</name>
+  <description>The key space of etcd's v2 API, built on the services of the v3 API.</description>
 
   <properties>
-    <module.name>dev.quorate.snapshot</module.name>
+    <module.name>dev.quorate.keys.v2</module.name>
   </properties>
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>
