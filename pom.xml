@@ -375,6 +375,7 @@
       <activation><property><name>quick</name><value>!true</value></property></activation>
       <modules>
         <module>dist</module>
+        <module>tests</module>
         <module>bench</module>
         <module>checks</module>
       </modules>

@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>quorate-dist</artifactId>
   <name>Quorate dist</name>
-  <description>The process quorated, the assembly of all programs, and the black-box tests that run against it.</description>
+  <description>The process quorated, and the assembly of all programs and packages.</description>
 
   <properties>
     <module.name>dev.quorate.dist</module.name>
@@ -13,12 +13,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <failsafe.forks>2</failsafe.forks>
-    <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
-    <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
-    <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
-    <!-- Main uses the standard streams; the kill tests read the clock to kill at random times -->
-    <forbidden.excluded>dev/quorate/dist/Main.class,dev/quorate/dist/*/*KillIT*.class</forbidden.excluded>
+    <forbidden.excluded>dev/quorate/dist/Main.class</forbidden.excluded> <!-- uses the standard streams -->
   </properties>
 
   <dependencies>
@@ -47,13 +42,19 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>etcd-settings</id><goals><goal>test-jar</goal></goals> <!-- the black-box tests use this table too -->
+            <configuration><includes><include>**/EtcdSetting.class</include><include>**/etcd-settings.tsv</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -72,46 +73,7 @@
               <outputFile>${project.build.directory}/class-path.txt</outputFile>
             </configuration>
           </execution>
-          <execution>
-            <id>declared</id>
-            <configuration>
-              <!-- Tests use the server's own libraries. Declaring them with test scope would remove them from the distribution -->
-              <ignoredUsedUndeclaredDependencies>
-                <dependency>com.fasterxml.jackson.core:*</dependency>
-                <dependency>com.google.guava:*</dependency>
-                <dependency>com.google.protobuf:*</dependency>
-                <dependency>dev.quorate:*</dependency>
-                <dependency>io.etcd:*</dependency>
-                <dependency>io.grpc:*</dependency>
-                <dependency>io.netty:*</dependency>
-                <dependency>org.bouncycastle:*</dependency>
-                <dependency>org.junit.jupiter:*</dependency>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredNonTestScopedDependencies>
-                <dependency>com.fasterxml.jackson.core:*</dependency>
-                <dependency>com.google.guava:*</dependency>
-                <dependency>com.google.protobuf:*</dependency>
-                <dependency>dev.quorate:*</dependency>
-                <dependency>io.etcd:*</dependency>
-                <dependency>io.grpc:*</dependency>
-                <dependency>io.netty:*</dependency>
-                <dependency>org.bouncycastle:*</dependency>
-                <dependency>org.junit.jupiter:*</dependency>
-              </ignoredNonTestScopedDependencies>
-            </configuration>
-          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
-        <configuration>
-          <trimStackTrace>false</trimStackTrace>
-          <forkedProcessTimeoutInSeconds>${failsafe.timeout}</forkedProcessTimeoutInSeconds>
-          <properties><configurationParameters>${test.limits}</configurationParameters></properties>
-          <forkCount>${failsafe.forks}</forkCount>
-          <environmentVariables><QUORATE_JAVA_OPTS>${failsafe.java.options}</QUORATE_JAVA_OPTS></environmentVariables>
-        </configuration>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version>
@@ -177,26 +139,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Failsafe itself ignores -DskipTests. -->
-      <id>no-tests</id>
-      <activation><property><name>skipTests</name><value>true</value></property></activation>
-      <properties><skipITs>true</skipITs></properties>
-    </profile>
-    <profile>
-      <!-- Comparisons with real etcd depend on time, so they run one after the other, and with the options of the launchers. -->
-      <id>comparisons</id>
-      <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>
-      <properties><failsafe.forks>1</failsafe.forks><failsafe.java.options></failsafe.java.options></properties>
-    </profile>
-    <profile>
       <!-- The goal that assembles the distribution resolves all dependencies, but the quick build makes no test jars. -->
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><scope>test</scope></dependency>
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

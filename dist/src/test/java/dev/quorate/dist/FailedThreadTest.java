@@ -3,10 +3,11 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.dist.harness.Program;
+import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,14 +30,22 @@ class FailedThreadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"work", "shutdown"})
-    void exitsWithCodeOne(String when) throws IOException, InterruptedException {
-        Program program = Program.run(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                FailedThreadTest.class.getName(),
-                when));
-        assertThat(program.exitCode()).isEqualTo(1);
-        assertThat(program.out() + program.err()).contains("a thread has failed", "planted");
+    void exitsWithCodeOne(String when, @TempDir Path work) throws IOException, InterruptedException {
+        Path output = work.resolve("output");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FailedThreadTest.class.getName(),
+                        when)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor()).isEqualTo(1);
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(output).content().contains("a thread has failed", "planted");
     }
 }

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of users, roles and tokens. */
-@NullMarked
-package dev.quorate.dist.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Measurements that the scripts in {@code dev} start. The build does not run them. */
-@NullMarked
-package dev.quorate.dist.bench;
-
-import org.jspecify.annotations.NullMarked;

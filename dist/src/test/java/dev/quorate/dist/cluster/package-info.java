@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of clusters: failover, membership changes, and members of Quorate and real etcd together. */
-@NullMarked
-package dev.quorate.dist.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the command line. */
-@NullMarked
-package dev.quorate.dist.ctl;
-
-import org.jspecify.annotations.NullMarked;

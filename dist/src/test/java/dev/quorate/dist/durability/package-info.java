@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests that no acknowledged write is lost in crashes, disk failures and network faults. */
-@NullMarked
-package dev.quorate.dist.durability;
-
-import org.jspecify.annotations.NullMarked;

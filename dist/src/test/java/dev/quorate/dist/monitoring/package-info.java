@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of metrics and log lines. */
-@NullMarked
-package dev.quorate.dist.monitoring;
-
-import org.jspecify.annotations.NullMarked;

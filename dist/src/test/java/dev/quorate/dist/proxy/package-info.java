@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the proxies. */
-@NullMarked
-package dev.quorate.dist.proxy;
-
-import org.jspecify.annotations.NullMarked;

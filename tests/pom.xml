@@ -1,0 +1,68 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <artifactId>quorate-tests</artifactId>
+  <name>Quorate tests</name>
+  <description>Tests of the whole product, most of them against the built distribution, and the rules for all modules.</description>
+
+  <properties>
+    <module.name>dev.quorate.tests</module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The tests use the libraries of the distribution without declaring them -->
+    <mdep.analyze.skip>true</mdep.analyze.skip>
+    <failsafe.forks>2</failsafe.forks>
+    <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
+    <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
+    <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
+    <!-- The kill tests read the clock to kill at random times -->
+    <forbidden.excluded>dev/quorate/tests/*/*KillIT*.class</forbidden.excluded>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dist</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dist</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+        <configuration>
+          <trimStackTrace>false</trimStackTrace>
+          <forkedProcessTimeoutInSeconds>${failsafe.timeout}</forkedProcessTimeoutInSeconds>
+          <properties><configurationParameters>${test.limits}</configurationParameters></properties>
+          <forkCount>${failsafe.forks}</forkCount>
+          <environmentVariables><QUORATE_JAVA_OPTS>${failsafe.java.options}</QUORATE_JAVA_OPTS></environmentVariables>
+        </configuration>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- Failsafe itself ignores -DskipTests. -->
+      <id>no-tests</id>
+      <activation><property><name>skipTests</name><value>true</value></property></activation>
+      <properties><skipITs>true</skipITs></properties>
+    </profile>
+    <profile>
+      <!-- Comparisons with real etcd depend on time, so they run one after the other, and with the options of the launchers. -->
+      <id>comparisons</id>
+      <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>
+      <properties><failsafe.forks>1</failsafe.forks><failsafe.java.options></failsafe.java.options></properties>
+    </profile>
+  </profiles>
+</project>

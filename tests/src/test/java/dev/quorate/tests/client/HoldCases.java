@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static dev.quorate.api.waiting.Conditions.await;
+import static dev.quorate.tests.client.Results.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.Entry;
+import dev.quorate.Hold;
+import dev.quorate.HoldLostException;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.Subscription;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.RangeRequest;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Locks, leadership and registration. */
+abstract class HoldCases extends QuorateCases {
+    private static final Duration LONG_TTL = Duration.ofMinutes(10); // no case may pass because a lease expires
+
+    private final String name = key("m");
+    private final Quorate client = another(builder -> builder.ttl(LONG_TTL));
+    private final BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+
+    HoldCases(QuorateContract target) {
+        super(target);
+    }
+
+    private static <T> FutureTask<T> inBackground(Callable<T> call) {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(task).start();
+        return task;
+    }
+
+    private List<Entry> queue() {
+        return store.list(name + "/").toList();
+    }
+
+    private void awaitQueue(int length) {
+        await("a queue of " + length, () -> queue().size() == length);
+    }
+
+    private void awaitValue(String value) {
+        await(value, () -> store.get(name).map(Entry::text).equals(Optional.of(value)));
+    }
+
+    private void revokeLeaseOf(Bytes key) {
+        long lease = get(store.services().kv().range(RangeRequest.of(key)))
+                .kvs()
+                .get(0)
+                .lease();
+        get(store.services().leases().revoke(lease));
+    }
+
+    private static Bytes keyOf(Hold hold) {
+        return hold.guard().range().key();
+    }
+
+    private boolean guardHolds(Hold hold) {
+        return store.txn().when(hold.guard()).commit().succeeded();
+    }
+
+    private void leadUntilInterrupted(Hold hold) throws InterruptedException {
+        terms.add(hold);
+        new CountDownLatch(1).await();
+    }
+
+    @Test
+    void passesALockOnWithAGreaterToken() throws Exception {
+        Hold first = client.lock(name);
+        Future<Hold> waiter = inBackground(() -> client.lock(name));
+        awaitQueue(2);
+        assertThat(first.isHeld()).isTrue();
+        assertThat(guardHolds(first)).isTrue();
+        assertThat(waiter).isNotDone();
+
+        first.close();
+        first.close();
+        try (Hold second = waiter.get()) {
+            assertThat(second.token()).isGreaterThan(first.token());
+            assertThat(first.isHeld()).isFalse();
+            assertThat(guardHolds(first)).isFalse();
+            assertThat(first.lost().toCompletableFuture()).isNotDone();
+        }
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void triesALockWithoutWaitingAndLeavesNoKey() throws Exception {
+        try (Hold hold = client.tryLock(name, Duration.ZERO).orElseThrow()) {
+            assertThat(client.tryLock(name, Duration.ZERO)).isEmpty();
+            assertThat(client.tryLock(name, Duration.ofMillis(50))).isEmpty();
+            awaitQueue(1);
+            assertThat(hold.isHeld()).isTrue();
+        }
+        client.tryLock(name, Duration.ofSeconds(Long.MIN_VALUE)).orElseThrow().close();
+        client.tryLock(name, Duration.ofSeconds(Long.MAX_VALUE)).orElseThrow().close();
+    }
+
+    @Test
+    void anInterruptLeavesNoKey() throws Exception {
+        Hold hold = client.lock(name);
+        FutureTask<Hold> waiter = new FutureTask<>(() -> client.lock(name));
+        Thread thread = new Thread(waiter);
+        thread.start();
+        awaitQueue(2);
+        thread.interrupt();
+        assertThatThrownBy(waiter::get).hasCauseInstanceOf(InterruptedException.class);
+        awaitQueue(1);
+
+        Thread.currentThread().interrupt();
+        hold.close();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void reportsALossOnTheExecutor() throws Exception {
+        BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+        Hold hold = another(builder -> builder.ttl(LONG_TTL).executor(callbacks::add))
+                .lock(name);
+        CompletableFuture<Thread> told =
+                hold.lost().thenApply(lost -> Thread.currentThread()).toCompletableFuture();
+        store.delete(keyOf(hold));
+        while (!told.isDone()) {
+            callbacks.take().run();
+        }
+        assertThat(told).isCompletedWithValue(Thread.currentThread());
+        assertThat(hold.isHeld()).isFalse();
+        assertThat(guardHolds(hold)).isFalse();
+        assertThatThrownBy(hold::close).isInstanceOf(HoldLostException.class);
+        hold.close();
+    }
+
+    @Test
+    void aWaiterThatLosesItsLeaseEntersTheQueueAgain() throws Exception {
+        Hold first = client.lock(name);
+        Future<Hold> waiter = inBackground(() -> client.lock(name));
+        awaitQueue(2);
+        Entry place =
+                queue().stream().max(Comparator.comparingLong(Entry::revision)).orElseThrow();
+        revokeLeaseOf(Bytes.utf8(place.key()));
+        first.close();
+        try (Hold second = waiter.get()) {
+            assertThat(second.token()).isGreaterThan(place.revision());
+            assertThat(guardHolds(second)).isTrue();
+        }
+    }
+
+    @Test
+    void closingEndsHoldersWaitersCandidatesAndRegistrations() throws Exception {
+        Hold hold = client.lock(name);
+        Future<Hold> waiter = inBackground(() -> client.lock(name));
+        Subscription candidate = client.lead(name, "a", terms::add);
+        Subscription registration = client.register(name, "a");
+        awaitQueue(3);
+
+        client.close();
+        assertThat(store.list(prefix)).isEmpty();
+        assertThatThrownBy(waiter::get).hasCauseInstanceOf(IllegalStateException.class);
+        get(hold.lost().toCompletableFuture());
+        get(candidate.ended().toCompletableFuture());
+        get(registration.ended().toCompletableFuture());
+        assertThat(terms).isEmpty();
+        assertThatThrownBy(hold::close).isInstanceOf(HoldLostException.class);
+        assertThatThrownBy(() -> client.lock(name)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> client.register(name, "")).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> client.lead(name, "", terms::add)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aNamespaceHasItsOwnHolds() throws Exception {
+        Quorate inner = client.namespace(prefix);
+        try (Hold other = client.lock(key("other"))) {
+            Hold hold = inner.lock("m");
+            assertThat(inner.txn().when(hold.guard()).commit().succeeded()).isTrue();
+            assertThat(client.tryLock(name, Duration.ZERO)).isEmpty();
+            inner.close();
+            assertThat(hold.isHeld()).isFalse();
+            assertThat(other.isHeld()).isTrue();
+            awaitQueue(0);
+        }
+    }
+
+    @Test
+    void interruptsALeaderAtALossAndCampaignsAgain() throws Exception {
+        Subscription candidate = client.lead(name, "a", this::leadUntilInterrupted);
+        Hold first = terms.take();
+        assertThat(queue()).extracting(Entry::text).containsExactly("a");
+        revokeLeaseOf(keyOf(first));
+        assertThat(terms.take().token()).isGreaterThan(first.token());
+        assertThat(first.isHeld()).isFalse();
+        candidate.close();
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void closingKeepsTheLeadershipUntilTheTaskHasReturned() throws Exception {
+        AtomicBoolean heldAtTheEnd = new AtomicBoolean();
+        Subscription first = client.lead(name, "a", hold -> {
+            try {
+                leadUntilInterrupted(hold);
+            } finally {
+                heldAtTheEnd.set(guardHolds(hold));
+            }
+        });
+        Hold earlier = terms.take();
+        client.lead(name, "b", this::leadUntilInterrupted);
+        awaitQueue(2);
+        first.close();
+        assertThat(heldAtTheEnd).isTrue();
+        assertThat(terms.take().token()).isGreaterThan(earlier.token());
+        assertThat(queue()).extracting(Entry::text).containsExactly("b");
+    }
+
+    @Test
+    void aTaskThatThrowsOrReturnsGivesUpAndMayCloseItsSubscription() throws Exception {
+        CompletableFuture<Subscription> candidate = new CompletableFuture<>();
+        candidate.complete(client.lead(name, "a", hold -> {
+            terms.add(hold);
+            if (terms.size() == 1) {
+                throw new IllegalStateException("thrown by the test");
+            } else if (terms.size() == 3) {
+                candidate.get().close();
+            }
+        }));
+        get(candidate.get().ended().toCompletableFuture());
+        awaitQueue(0);
+        assertThat(terms).hasSize(3).noneMatch(Hold::isHeld);
+    }
+
+    @Test
+    void aCloseInterruptsAllTasksAtOnceAndLeavesThemTheirLocks() throws Exception {
+        Quorate patient = another(builder -> builder.ttl(LONG_TTL).timeLimit(LONG_TTL));
+        CountDownLatch working = new CountDownLatch(2);
+        CountDownLatch interrupted = new CountDownLatch(2);
+        BlockingQueue<Boolean> held = new LinkedBlockingQueue<>();
+        for (String each : List.of("a", "b")) {
+            patient.lead(name + "/election-" + each, "", term -> {
+                try (Hold inner = patient.lock(name + "/lock-" + each)) {
+                    working.countDown();
+                    try {
+                        leadUntilInterrupted(term);
+                    } finally {
+                        held.add(inner.isHeld());
+                        interrupted.countDown();
+                        interrupted.await();
+                    }
+                }
+            });
+        }
+        working.await();
+        Future<Boolean> closed = inBackground(() -> {
+            patient.close();
+            return true;
+        });
+        assertThat(held.take()).isTrue();
+        assertThat(held.take()).isTrue();
+        closed.get();
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void aRegistrationReturnsUntilItIsClosed() {
+        store.put(name, "stale");
+        Subscription registration = client.register(name, "a");
+        assertThat(store.get(name).orElseThrow().text()).isEqualTo("a");
+        store.delete(name);
+        awaitValue("a");
+        revokeLeaseOf(Bytes.utf8(name));
+        awaitValue("a");
+        registration.close();
+        assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    void anOverwrittenRegistrationStandsBy() {
+        client.register(name, "a");
+        Subscription later = client.register(name, "b");
+        assertThat(store.get(name).orElseThrow().text()).isEqualTo("b");
+        later.close();
+        awaitValue("a");
+    }
+
+    @Test
+    void reportsRefusalsAndBadArguments() {
+        Bytes large = Bytes.utf8("x".repeat(1_700_000));
+        assertThatThrownBy(() -> client.register(Bytes.utf8(name), large)).isExactlyInstanceOf(QuorateException.class);
+        Subscription refused = client.lead(Bytes.utf8(name), large, terms::add);
+        assertThatThrownBy(refused.ended().toCompletableFuture()::get).hasCauseInstanceOf(QuorateException.class);
+        assertThatThrownBy(() -> client.lock("")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> client.register("", "")).isInstanceOf(IllegalArgumentException.class);
+    }
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+
+import dev.quorate.CompactedException;
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.Txn;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.RequestOp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Keys, lists and transactions. */
+abstract class KeyCases extends QuorateCases {
+    KeyCases(QuorateContract target) {
+        super(target);
+    }
+
+    @Test
+    void storesReadsAndDeletes() {
+        assertThat(store.get(key("a"))).isEmpty();
+        long revision = store.put(key("a"), "grüß \uD83D\uDE00");
+        Entry entry = another().get(key("a")).orElseThrow();
+        assertThat(entry.key()).isEqualTo(key("a"));
+        assertThat(entry.text()).isEqualTo("grüß \uD83D\uDE00");
+        assertThat(entry.revision()).isEqualTo(revision);
+        assertThat(store.delete(key("a"))).isTrue();
+        assertThat(store.delete(key("a"))).isFalse();
+        assertThat(store.get(key("a"))).isEmpty();
+    }
+
+    @Test
+    void storesBytesAndEmptyValues() {
+        Bytes binary = Bytes.utf8(prefix).concat(Bytes.wrap(new byte[] {0, -1}));
+        long revision = store.put(binary, binary);
+        assertThat(store.list(binary)).containsExactly(new Entry(binary, binary, revision));
+        store.put(key("empty"), "");
+        assertThat(store.get(key("empty")).map(Entry::text)).hasValue("");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // passes null on purpose
+    void refusesArgumentsThatCannotBeStored() {
+        assertThatIllegalArgumentException().isThrownBy(() -> store.get("")).withMessage("the key is empty");
+        for (String text : List.of("\uD83D", "a\uDE00", "\uDE00\uD83D", "\uD83D\uD83D\uDE00")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> store.put(key("a"), text))
+                    .withMessageStartingWith("the value has an unpaired surrogate");
+        }
+        assertThatNullPointerException()
+                .isThrownBy(() -> store.put(key("a"), null))
+                .withMessage("the value is null");
+        assertThatNullPointerException()
+                .isThrownBy(() -> store.update(key("a"), now -> null))
+                .withMessageContaining("result");
+        assertThat(store.list(prefix)).isEmpty();
+    }
+
+    private List<String> fill(int count) {
+        List<String> keys =
+                IntStream.range(1000, 1000 + count).mapToObj(i -> key("k" + i)).toList();
+        for (int from = 0; from < count; from += 100) {
+            store.txn()
+                    .then(keys.stream()
+                            .skip(from)
+                            .limit(100)
+                            .map(each -> Txn.put(each, "old"))
+                            .toArray(RequestOp[]::new))
+                    .commit();
+        }
+        return keys;
+    }
+
+    @Test
+    void listsAllPagesAtOneRevision() {
+        List<String> keys = fill(400);
+        Stream<Entry> entries = store.list(prefix);
+        assertThat(store.deletePrefix(key("k13"))).isEqualTo(100);
+        store.put(key("z"), "new");
+        assertThat(entries.map(Entry::key)).isEqualTo(keys);
+        assertThat(store.list(prefix)).hasSize(301);
+    }
+
+    @Test
+    void endsAListWhoseRevisionIsCompacted() {
+        fill(100);
+        Stream<Entry> entries = store.list(prefix);
+        Results.get(store.services().kv().compact(new CompactionRequest(store.put(key("z"), "new"), false)));
+        assertThatExceptionOfType(CompactedException.class).isThrownBy(entries::toList);
+    }
+
+    @Test
+    void comparesAndSets() {
+        assertThat(store.compareAndSet(key("a"), "", "1")).isFalse();
+        assertThat(store.compareAndSet(key("a"), null, "1")).isTrue();
+        assertThat(store.compareAndSet(key("a"), null, "2")).isFalse();
+        assertThat(store.compareAndSet(key("a"), "0", "2")).isFalse();
+        assertThat(store.compareAndSet(key("a"), "1", "3")).isTrue();
+        assertThat(store.get(key("a")).map(Entry::text)).hasValue("3");
+    }
+
+    @Test
+    void repeatsAnUpdateAfterEachConflict() {
+        Quorate other = another();
+        List<String> seen = new ArrayList<>();
+        Entry stored = store.update(key("a"), now -> {
+            seen.add(now.map(Entry::text).orElse("none"));
+            if (seen.size() < 3) {
+                other.put(key("a"), "same");
+            }
+            return now.map(Entry::text).orElse("") + "!";
+        });
+        assertThat(seen).containsExactly("none", "same", "same");
+        assertThat(stored.text()).isEqualTo("same!");
+        assertThat(store.get(key("a"))).hasValue(stored);
+    }
+
+    @Test
+    void executesOneBranchOfATransaction() {
+        store.put(key("old"), "0");
+        Txn txn = store.txn()
+                .when(Txn.absent(key("owner")), Txn.exists(key("old")))
+                .then(Txn.put(key("owner"), "ada"), Txn.delete(key("old")))
+                .otherwise(Txn.get(key("owner")), Txn.get(key("old")));
+        Txn.Result first = txn.commit();
+        assertThat(first.succeeded()).isTrue();
+        assertThat(first.deleted(1)).isEqualTo(1);
+        assertThatIllegalArgumentException().isThrownBy(() -> first.get(0)).withMessageContaining("then()");
+        Txn.Result second = txn.commit();
+        assertThat(second.succeeded()).isFalse();
+        assertThat(second.get(0).map(Entry::revision)).hasValue(first.revision());
+        assertThat(second.get(1)).isEmpty();
+    }
+
+    @Test
+    void reportsARefusedWriteAsCertain() {
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(store.txn().then(Txn.put(key("a"), "1"), Txn.put(key("a"), "2"))::commit)
+                .isExactlyInstanceOf(QuorateException.class)
+                .matches(failure -> failure.is(EtcdError.DUPLICATE_KEY))
+                .withStackTraceContaining("reportsARefusedWriteAsCertain");
+    }
+}

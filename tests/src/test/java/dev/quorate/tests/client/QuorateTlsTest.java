@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static dev.quorate.tests.client.Results.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.quorate.Quorate;
+import dev.quorate.QuorateBuilder;
+import dev.quorate.QuorateException;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.model.AuthUserAddRequest;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.X509TrustManager;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Certificates and users of a remote {@link Quorate}. */
+@Timeout(120)
+class QuorateTlsTest {
+    @TempDir
+    Path folder;
+
+    private TestAuthority authority;
+    private Path authorities;
+
+    @BeforeEach
+    void createAuthority() {
+        authority = TestAuthority.create(folder, "authority");
+        authorities = authority.write("authority.pem");
+    }
+
+    private EmbeddedMember serve(CertificateSpec spec, Map<String, String> more) {
+        TestCertificate certificate = authority.issue("server", spec);
+        Map<String, String> flags = new HashMap<>(more);
+        flags.put("cert-file", certificate.cert().toString());
+        flags.put("key-file", certificate.key().toString());
+        return EmbeddedMember.inMemory()
+                .settings(flags)
+                .listen("https://127.0.0.1:0")
+                .start();
+    }
+
+    private static QuorateBuilder client(EmbeddedMember member) {
+        return Quorate.builder(member.clientUrls().get(0).replace("127.0.0.1", "localhost"));
+    }
+
+    @Test
+    void presentsKeysOfEachFormat() throws IOException {
+        CertificateSpec server = CertificateSpec.named("server").names("localhost");
+        try (EmbeddedMember member = serve(server, Map.of("trusted-ca-file", authorities.toString()))) {
+            for (String type : new String[] {"RSA", "EC"}) {
+                TestCertificate own =
+                        authority.issue(type, CertificateSpec.named("client").keyType(type));
+                PrivateKeyInfo key;
+                try (Reader in = Files.newBufferedReader(own.key())) {
+                    Object read = new PEMParser(in).readObject();
+                    key = read instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) read;
+                }
+                for (PemObject format : new PemObject[] {
+                    new PemObject("PRIVATE KEY", key.getEncoded()),
+                    new PemObject(type + " PRIVATE KEY", key.getPrivateKey().getOctets())
+                }) {
+                    Path file = folder.resolve("key.pem");
+                    try (PemWriter out = new PemWriter(Files.newBufferedWriter(file))) {
+                        out.writeObject(format);
+                    }
+                    try (Quorate store = client(member)
+                            .trust(authorities)
+                            .identity(own.cert(), file)
+                            .open()) {
+                        assertThat(store.put("key", format.getType())).isPositive();
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void refusesACertificateWithOnlyACommonName() {
+        try (EmbeddedMember member =
+                serve(CertificateSpec.named("localhost").names().addresses(), Map.of())) {
+            Recording lenient = new Recording();
+            assertRefused(client(member).trust(authorities), "not valid for any names");
+            assertRefused(client(member).trust(lenient), "not valid for any names");
+            assertThat(get(lenient.seen).getSubjectX500Principal().getName()).isEqualTo("CN=localhost");
+        }
+    }
+
+    @Test
+    void refusesAnUnknownAuthority() {
+        try (EmbeddedMember member = serve(CertificateSpec.named("server").names("localhost"), Map.of())) {
+            assertRefused(client(member), "certification path");
+        }
+    }
+
+    /** A slow handshake may end after the time limit, so the reason may be missing at first. */
+    private static void assertRefused(QuorateBuilder builder, String reason) {
+        try (Quorate store = builder.timeLimit(Duration.ofMillis(300)).open()) {
+            Conditions.await("a refusal with: " + reason, () -> {
+                QuorateException failure = assertThatExceptionOfType(QuorateException.class)
+                        .isThrownBy(() -> store.put("key", "value"))
+                        .isExactlyInstanceOf(QuorateException.class)
+                        .actual();
+                return failure.toString().contains(reason);
+            });
+        }
+    }
+
+    @Test
+    void logsIn() {
+        CertificateSpec server = CertificateSpec.named("server").names("localhost");
+        try (EmbeddedMember member = serve(server, Map.of("bcrypt-cost", "4"))) {
+            Auth auth = member.auth();
+            get(auth.userAdd(AuthUserAddRequest.of("root", "secret")));
+            get(auth.roleAdd("root"));
+            get(auth.userGrantRole("root", "root"));
+            get(auth.enable());
+            try (Quorate right = client(member)
+                            .trust(authorities)
+                            .user("root", "secret")
+                            .open();
+                    Quorate wrong = client(member)
+                            .trust(authorities)
+                            .user("root", "mistaken")
+                            .open()) {
+                assertThat(right.put("key", "value")).isPositive();
+                assertThatExceptionOfType(QuorateException.class)
+                        .isThrownBy(() -> wrong.get("key"))
+                        .matches(failure -> failure.is(EtcdError.AUTH_FAILED))
+                        .withMessageNotContaining("mistaken");
+            }
+        }
+    }
+
+    @Test
+    void namesAFileThatItCannotUse() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(Quorate.builder("https://localhost:1").trust(folder.resolve("missing"))::open)
+                .withMessageEndingWith("missing: no such file");
+        assertThatIllegalArgumentException()
+                .isThrownBy(Quorate.builder("https://localhost:1").identity(authorities, authorities)::open)
+                .withMessageContaining("authority.pem: the file has no unencrypted key");
+    }
+
+    /** Trusts all certificates of the test's server. */
+    private static final class Recording implements X509TrustManager {
+        final CompletableFuture<X509Certificate> seen = new CompletableFuture<>();
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) {
+            seen.complete(chain[0]);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.Change;
+import dev.quorate.CompactedException;
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.Subscription;
+import dev.quorate.Txn;
+import dev.quorate.View;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.RequestOp;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Watches and views. */
+abstract class WatchCases extends QuorateCases {
+    private final BlockingQueue<List<Change>> calls = new LinkedBlockingQueue<>();
+
+    WatchCases(QuorateContract target) {
+        super(target);
+    }
+
+    private List<String> nextCall() throws InterruptedException {
+        return calls.take().stream()
+                .map(change -> change.key().replace(prefix, "") + (change.deleted() ? " deleted" : "=" + change.text()))
+                .toList();
+    }
+
+    private void compact(long revision) {
+        store.services().kv().compact(new CompactionRequest(revision, false)).join();
+    }
+
+    private static @Nullable Throwable end(Subscription subscription) throws Exception {
+        return subscription
+                .ended()
+                .handle((done, cause) -> cause == null ? null : cause.getCause())
+                .toCompletableFuture()
+                .get();
+    }
+
+    @Test
+    void aWatchDeliversEachRevisionInOneList() throws Exception {
+        long first = store.txn()
+                .then(Txn.put(key("a"), "1"), Txn.put(key("b"), "2"))
+                .commit()
+                .revision();
+        store.put("other/" + prefix, "");
+        store.deletePrefix(prefix);
+        store.watch(prefix, first, calls::add);
+        assertThat(nextCall()).containsExactly("a=1", "b=2");
+        assertThat(nextCall()).containsExactly("a deleted", "b deleted");
+        long last = store.put(key("c"), "3");
+        assertThat(calls.take()).containsExactly(new Change(Bytes.utf8(key("c")), Bytes.utf8("3"), last, false));
+    }
+
+    @Test
+    void aWatchSeesAPutRightAfterIt() throws Exception {
+        Quorate writer = another();
+        for (int i = 0; i < 10; i++) {
+            Subscription watch = store.namespace(key(i + "/")).watch("", calls::add);
+            writer.put(key(i + "/a"), "1");
+            assertThat(nextCall()).containsExactly("a=1");
+            watch.close();
+        }
+    }
+
+    @Test
+    void aWatchEndsInsteadOfSkipping() throws Exception {
+        long first = store.put(key("a"), "1");
+        compact(store.put(key("a"), "2"));
+        assertThat(end(store.watch(prefix, first, calls::add))).isInstanceOf(CompactedException.class);
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void aBlockedListenerDelaysOnlyItself() throws Exception {
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        BlockingQueue<Long> slow = new LinkedBlockingQueue<>();
+        store.watch(prefix, changes -> {
+            slow.add(changes.get(0).revision());
+            store.put("echo/" + prefix, "");
+            gate.join();
+        });
+        store.watch(prefix, calls::add);
+        long first = store.put(key("a"), "1");
+        assertThat(slow.take()).isEqualTo(first);
+        long second = store.put(key("a"), "2");
+        assertThat(nextCall()).containsExactly("a=1");
+        assertThat(nextCall()).containsExactly("a=2");
+        assertThat(slow).isEmpty();
+        gate.complete(true);
+        assertThat(slow.take()).isEqualTo(second);
+    }
+
+    @Test
+    void aListenerThatClosesItsSubscriptionIsNotCalledAgain() throws Exception {
+        long first = store.put(key("a"), "1");
+        store.put(key("a"), "2");
+        CompletableFuture<Subscription> own = new CompletableFuture<>();
+        Semaphore returned = new Semaphore(0);
+        Executor executor = task -> new Thread(
+                        () -> {
+                            task.run();
+                            if (!calls.isEmpty()) {
+                                returned.release();
+                            }
+                        },
+                        "listener")
+                .start();
+        own.complete(another(builder -> builder.executor(executor)).watch(prefix, first, changes -> {
+            calls.add(changes);
+            own.join().close();
+        }));
+        assertThat(end(own.join())).isNull();
+        returned.acquire(2); // the tasks of the listener and of the end
+        assertThat(calls).hasSize(1);
+    }
+
+    @Test
+    void aListenerThatThrowsEndsItsSubscription() throws Exception {
+        Error thrown = new AssertionError("of the listener");
+        Subscription watch = store.watch(prefix, changes -> {
+            throw thrown;
+        });
+        store.put(key("a"), "1");
+        assertThat(end(watch)).isSameAs(thrown);
+    }
+
+    @Test
+    void aListenerMayStartAViewOnAnExecutorOfOneThread() throws Exception {
+        ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "only"));
+        try (Quorate client = another(builder -> builder.executor(executor))) {
+            CompletableFuture<String> seen = new CompletableFuture<>();
+            store.put(key("a"), "1");
+            client.view(prefix, changes -> {
+                client.watch(prefix, ignored -> {}).close();
+                seen.complete(Thread.currentThread().getName()
+                        + client.view(prefix).snapshot().entries().size());
+            });
+            assertThat(seen.get()).isEqualTo("only1");
+        } finally {
+            executor.shutdown();
+        }
+    }
+
+    @Test
+    void aListenerGetsAThreadOfTheClientIfTheExecutorGivesItNone() throws Exception {
+        ExecutorService discarding = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new ThreadPoolExecutor.CallerRunsPolicy());
+        discarding.shutdown();
+        for (Executor executor : List.<Executor>of(Runnable::run, discarding)) {
+            CompletableFuture<String> thread = new CompletableFuture<>();
+            another(builder -> builder.executor(executor))
+                    .watch(
+                            prefix,
+                            changes -> thread.complete(Thread.currentThread().getName()));
+            store.put(key("a"), "1");
+            assertThat(thread.get()).isEqualTo("quorate-callback");
+        }
+    }
+
+    @Test
+    void aViewListsManyPagesAndFollowsChanges() throws Exception {
+        store.txn()
+                .then(IntStream.range(0, 100)
+                        .mapToObj(i -> Txn.put(key("k" + i), "1"))
+                        .toArray(RequestOp[]::new))
+                .commit();
+        View view = store.view(prefix, calls::add);
+        View.Snapshot first = view.snapshot();
+        assertThat(first.entries()).isEqualTo(store.list(prefix).toList());
+        assertThat(nextCall()).hasSize(100);
+
+        View.Snapshot second = view.await(store.txn()
+                .then(Txn.delete(key("k1")), Txn.put(key("k2"), "2"))
+                .commit()
+                .revision());
+        assertThat(second.entries()).isEqualTo(store.list(prefix).toList()).hasSize(99);
+        assertThat(nextCall()).containsExactly("k1 deleted", "k2=2");
+        assertThat(first.get(key("k2")).map(Entry::text)).contains("1");
+    }
+
+    @Test
+    void aViewReachesARevisionThatChangedOnlyOtherKeys() throws Exception {
+        View view = store.namespace(prefix).view("in/", calls::add);
+        for (int i = 0; i < 3; i++) {
+            long revision = store.put(key("out"), "");
+            assertThat(view.await(revision).revision()).isGreaterThanOrEqualTo(revision);
+        }
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void aViewDeliversTheDifferenceAfterACompaction() throws Exception {
+        store.txn()
+                .then(Txn.put(key("a"), "1"), Txn.put(key("b"), "1"), Txn.put(key("c"), "1"))
+                .commit();
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        View view = store.view(
+                prefix,
+                changes -> { // the view watches only after the first call
+                    calls.add(changes);
+                    gate.join();
+                });
+        assertThat(nextCall()).hasSize(3);
+        store.delete(key("a"));
+        store.put(key("c"), "2");
+        long last = store.put(key("c"), "3");
+        compact(last);
+        store.get(key("a")); // the member of the view has applied the compaction
+        gate.complete(true);
+        assertThat(nextCall()).containsExactly("a deleted", "c=3");
+        assertThat(view.await(last).entries()).isEqualTo(store.list(prefix).toList());
+    }
+
+    @Test
+    void theListenerOfAViewCannotWaitForIt() throws Exception {
+        CompletableFuture<View> own = new CompletableFuture<>();
+        own.complete(store.view(prefix, changes -> {
+            try {
+                own.join().await(Long.MAX_VALUE);
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        }));
+        store.put(key("a"), "1");
+        assertThat(end(own.join())).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void closingTheClientEndsSubscriptionsAndWaiters() throws Exception {
+        store.put(key("a"), "1");
+        Quorate client = another();
+        Subscription watch = client.watch(prefix, calls::add);
+        View view = client.view(prefix);
+        client.close();
+        assertThat(end(watch)).isNull();
+        assertThat(end(view)).isNull();
+        assertThat(view.snapshot().entries()).hasSize(1);
+        assertThatThrownBy(() -> view.await(Long.MAX_VALUE))
+                .hasMessage("the view is closed")
+                .isInstanceOfSatisfying(
+                        QuorateException.class, e -> assertThat(e.code()).isEqualTo(StatusCode.CANCELED));
+        assertThatThrownBy(() -> client.view(prefix)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> store.watch(prefix, -1, calls::add)).isInstanceOf(IllegalArgumentException.class);
+    }
+}

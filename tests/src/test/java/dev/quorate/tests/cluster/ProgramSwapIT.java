@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.TestPrograms;
+import dev.quorate.tests.harness.Transports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Members that change between real etcd and Quorate on their data directories while clients write. After each change,
+ * all members must have the same hash and all acknowledged writes. For longer runs use {@code dev/swap}.
+ */
+class ProgramSwapIT {
+    /** Lets each member write snapshots of its log, and truncate the log, between two changes. */
+    private static final String SHORT_LOG = "--snapshot-count=300";
+
+    private final int writesPerSecond = Integer.getInteger("quorate.swap.rate", 200);
+    private final int seconds = Integer.getInteger("quorate.swap.seconds", 1);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path work;
+
+    @BeforeEach
+    void requireTransportOfRealEtcd() {
+        assumeTrue(Transports.isSupportedByRealEtcd(), "real etcd does not support the selected peer transport");
+    }
+
+    @Test
+    void membersOfClusterChangeInTurn() throws IOException, InterruptedException {
+        Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
+        try (ClusterProcess cluster = ClusterProcess.onLoopback(work, Collections.nCopies(3, etcd), SHORT_LOG);
+                WriteLoad load = new WriteLoad(cluster.members(), writesPerSecond)) {
+            for (Path program : List.of(TestPrograms.quorate(), etcd)) {
+                for (Member member : cluster.members()) {
+                    cluster.makeLeader(member); // replacing the leader is the hardest case
+                    change(cluster, load, member, program);
+                }
+            }
+            System.out.println("changed cluster: " + load.stop());
+        }
+    }
+
+    /** Earlier versions refuse the data of a later one, so each way back begins with a downgrade. */
+    @Test
+    void singleMemberReturnsToEarlierVersions() throws IOException, InterruptedException {
+        TestPrograms.etcdProgramOrSkip("etcdctl");
+        Path etcd36 = TestPrograms.etcdOrSkip("3.6");
+        Path etcd35 = TestPrograms.etcdOrSkip("3.5");
+        try (ClusterProcess cluster = ClusterProcess.onLoopback(work, List.of(etcd35), SHORT_LOG);
+                WriteLoad load = new WriteLoad(cluster.members(), writesPerSecond)) {
+            Member member = cluster.member(0);
+            change(cluster, load, member, TestPrograms.quorate());
+            downgrade(member, "3.6.0");
+            change(cluster, load, member, etcd36);
+            awaitEndOfDowngrade(member);
+            change(cluster, load, member, TestPrograms.quorate());
+            downgrade(member, "3.6.0");
+            change(cluster, load, member, etcd36);
+            awaitEndOfDowngrade(member);
+            downgrade(member, "3.5.0");
+            change(cluster, load, member, etcd35);
+            System.out.println("changed member: " + load.stop());
+        }
+    }
+
+    private void change(ClusterProcess cluster, WriteLoad load, Member member, Path program)
+            throws IOException, InterruptedException {
+        load.awaitMore((long) writesPerSecond * seconds);
+        load.takeLongestGapMillis();
+        member.replaceProgram(program);
+        load.awaitMore((long) writesPerSecond * seconds);
+        long gap = load.takeLongestGapMillis();
+        List<Long> hashes = cluster.hashes();
+        assertThat(hashes).doesNotContain(0L).containsOnly(hashes.get(0));
+        load.check();
+        System.out.printf("%s starts %s: longest time without a write %d ms%n", member.name(), program, gap);
+    }
+
+    /** Waits until the storage has the version, since the earlier version refuses it before. */
+    private static void downgrade(Member member, String version) throws IOException, InterruptedException {
+        ClusterProcess.retryUntilSuccess(() -> member.etcdctl("downgrade", "enable", version));
+        Conditions.await("storage version " + version, () -> version(member).contains("\"storage\":\"" + version));
+    }
+
+    /** Waits until etcd 3.6 has noticed that all members have its version, and allows another downgrade. */
+    private static void awaitEndOfDowngrade(Member member) throws IOException, InterruptedException {
+        ClusterProcess.retryUntilSuccess(() -> member.etcdctl("downgrade", "validate", "3.5.0"));
+    }
+
+    private static String version(Member member) {
+        try (InputStream body =
+                URI.create("http://" + member.endpoint() + "/version").toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.ServerProcess;
+import dev.quorate.tests.harness.TestPrograms;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens data directories, snapshots, backups and export files of earlier versions ({@code datadirs/README.md}). */
+class OldDataDirIT {
+    private static final String DATA_DIRS = "/dev/quorate/tests/datadirs/";
+    private static final String CTL =
+            TestPrograms.quorate().resolveSibling("../bin/quoratectl").toString();
+    private static final String ROOT = "--user=root:tulip";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path work;
+
+    @ParameterizedTest
+    @CsvSource({"h2,2688398006", "rocksdb,473958189"})
+    void singleMemberGrowsToThree(String storage, String hash) throws IOException, InterruptedException {
+        TestPrograms.etcdProgramOrSkip("etcdctl");
+        unpack(
+                "group-of-one-" + storage + ".tar.gz",
+                storage,
+                work.resolve("infra0").resolve("data"));
+        try (ClusterProcess cluster =
+                ClusterProcess.onLoopback(work, List.of(TestPrograms.quorate()), "--storage=" + storage)) {
+            Member old = cluster.member(0);
+            assertThat(run(old, "endpoint", "hashkv", "--rev=254", "-w", "json"))
+                    .contains("\"hash\":" + hash + ",", "\"compact_revision\":130");
+            assertThat(run(old, "get", "k4", "--print-value-only")).isEqualTo("v244\n");
+            assertThat(run(old, "lease", "list")).contains("found 1 leases");
+
+            run(old, "member", "update", cluster.id(old), "--peer-urls=" + old.peerUrl());
+            cluster.join("infra1", TestPrograms.quorate()).process().awaitReady();
+            cluster.join("infra2", TestPrograms.quorate()).process().awaitReady();
+
+            ClusterProcess.retryUntilSuccess(() -> cluster.etcdctl("put", "more", "1"));
+            assertThat(cluster.hashes())
+                    .hasSize(3)
+                    .containsOnly(cluster.hashes().get(0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    void opensUsersLeasesAndV2Keys(String storage) throws IOException, InterruptedException {
+        unpack("users-leases-v2-" + storage + ".tar.gz", storage, work.resolve("data"));
+        assertServesUsersLeasesAndV2Keys();
+    }
+
+    /** A release with another format of the index rebuilds it, and changes the expected line of the log. */
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    void loadsASavedIndexAndTheRevisionsAfterIt(String storage) throws IOException, InterruptedException {
+        unpack("saved-index-" + storage + ".tar.gz", storage, work.resolve("data"));
+        try (ServerProcess server = start()) {
+            assertThat(server.log()).anyMatch(line -> line.contains("loaded saved key index"));
+            assertThat(ctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":4207085161,", "\"compact_revision\":20,", "\"revision\":63,");
+            assertThat(ctl(server, "--user=app:rose", "get", "k", "--prefix"))
+                    .isEqualTo("k1\nlater\nk3\nv28\nk4\nv29\n");
+            assertThat(ctl(server, ROOT, "get", "large/", "--prefix", "--keys-only", "--rev=54", "-w", "fields"))
+                    .contains("\"Key\" : \"large/1\"", "\"Count\" : 14");
+            assertThat(ctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
+                    .contains("attached keys([leased leased2])");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"files.tar.gz, 2026-12-26T03-48-47Z", "files-b6703ab8.tar.gz, 2026-12-27T05-45-07Z"})
+    void restoresABackup(String archive, String time) throws IOException, InterruptedException {
+        restore(archive, "backups/backup-" + time + ".db");
+        assertServesUsersLeasesAndV2Keys();
+    }
+
+    @Test
+    void restoresASnapshotOfTheFirstRelease() throws IOException, InterruptedException {
+        restore("files.tar.gz", "snapshot.db");
+        try (ServerProcess server = start()) {
+            assertThat(ctl(server, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":4092503806,", "\"revision\":31,");
+        }
+    }
+
+    @Test
+    void importsExportFiles() throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("files.tar.gz", "files", files);
+        try (ServerProcess server = start()) {
+            for (String format : List.of("json", "yaml")) {
+                run(List.of(
+                        "sh",
+                        "-c",
+                        "exec \"$0\" import --format=$1 --endpoints=$2 --command-timeout=30s < \"$3\"",
+                        CTL,
+                        format,
+                        server.endpoint(),
+                        files.resolve("keys." + format).toString()));
+                assertThat(ctl(server, "export")).isEqualTo(Files.readString(files.resolve("keys.json")));
+                assertThat(ctl(server, "del", "", "--prefix")).isEqualTo("14\n");
+            }
+        }
+    }
+
+    private void restore(String archive, String snapshot) throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack(archive, "files", files);
+        ctl(List.of("snapshot", "restore", files.resolve(snapshot).toString(), "--data-dir=" + work.resolve("data")));
+    }
+
+    private ServerProcess start() throws IOException, InterruptedException {
+        return ServerProcess.start(TestPrograms.quorate(), work, List.of("--enable-v2"));
+    }
+
+    private void assertServesUsersLeasesAndV2Keys() throws IOException, InterruptedException {
+        try (ServerProcess server = start()) {
+            assertThat(ctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":2193634140,", "\"compact_revision\":20,", "\"revision\":40,");
+            assertThat(ctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
+                    .contains("TTL(3000000000s)", "attached keys([leased])");
+            assertThat(ctl(server, "--user=app:rose", "get", "k4")).isEqualTo("k4\nv29\n");
+            assertThat(v2(server, "app:rose")).contains("\"errorCode\":110");
+            assertThat(v2(server, "root:tulip"))
+                    .contains(
+                            "\"/net/config\",\"value\":\"10.0.0.0/8\"",
+                            "\"/net/subnets\",\"dir\":true",
+                            "\"/net/timed\",\"value\":\"t\",\"expiration\"")
+                    .doesNotContain("_hidden");
+        }
+    }
+
+    private static String v2(ServerProcess server, String credentials) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/v2/keys/net"))
+                .header(
+                        "Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static String ctl(ServerProcess server, String... arguments) throws IOException, InterruptedException {
+        return ctl(Stream.concat(
+                        Stream.of("--endpoints=" + server.endpoint(), "--command-timeout=30s"), Stream.of(arguments))
+                .toList());
+    }
+
+    private static String ctl(List<String> arguments) throws IOException, InterruptedException {
+        return run(Stream.concat(Stream.of(CTL), arguments.stream()).toList());
+    }
+
+    private static String run(List<String> command) throws IOException, InterruptedException {
+        Program program = Program.run(command);
+        assertThat(program.exitCode()).as(program.err()).isZero();
+        return program.out();
+    }
+
+    private static String run(Member member, String... arguments) throws IOException, InterruptedException {
+        return ClusterProcess.retryUntilSuccess(() -> member.etcdctl(arguments));
+    }
+
+    private void unpack(String file, String folder, Path target) throws IOException, InterruptedException {
+        Path packed = work.resolve(file);
+        try (InputStream content =
+                Objects.requireNonNull(OldDataDirIT.class.getResourceAsStream(DATA_DIRS + file), file)) {
+            Files.copy(content, packed);
+        }
+        Program tar = Program.run(List.of("tar", "-xzf", packed.toString(), "-C", work.toString()));
+        assertThat(tar.exitCode()).as(tar.err()).isZero();
+        Files.createDirectories(target.getParent());
+        Files.move(work.resolve(folder), target);
+    }
+}

@@ -1,0 +1,461 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the launcher with a fake {@code java} that records its arguments. */
+@Timeout(120)
+class LauncherTest {
+    private static final Path LAUNCHER = Path.of("../dist/src/main/launch/quorated");
+
+    @TempDir
+    Path work;
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.createDirectories(work.resolve("home/bin"));
+        Files.copy(LAUNCHER, work.resolve("home/bin/quorated"));
+        Files.createDirectories(work.resolve("home/lib"));
+        Files.copy(Path.of("../dist/src/main/launch/find-java"), work.resolve("home/lib/find-java"));
+        Files.copy(Path.of("../dist/src/main/launch/prepare-jvm"), work.resolve("home/lib/prepare-jvm"));
+        Files.writeString(work.resolve("home/lib/class-path"), "a.jar b.jar\n");
+    }
+
+    private Path java(String name, String release, String script) throws IOException {
+        Path program =
+                Files.createDirectories(work.resolve(name).resolve("bin")).resolve("java");
+        Files.writeString(program, "#!/bin/sh\n" + script + "\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        if (!release.isEmpty()) {
+            Files.writeString(work.resolve(name).resolve("release"), release);
+        }
+        return program;
+    }
+
+    private String start(String javaHome, String onPath) throws IOException, InterruptedException {
+        return start("bin/quorated", javaHome, onPath);
+    }
+
+    private String start(String launcher, String javaHome, String onPath, String... words)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh", work.resolve("home").resolve(launcher).toString(), "--name=a b")
+                .redirectErrorStream(true);
+        builder.command().addAll(List.of(words));
+        builder.environment().put("JAVA_HOME", work.resolve(javaHome).toString());
+        builder.environment()
+                .merge("PATH", work.resolve(onPath).resolve("bin").toString(), (path, first) -> first + ":" + path);
+        builder.environment().put("LANG", "C");
+        builder.environment().put("LC_ALL", "POSIX");
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_392", "11.0.20", "16"})
+    void skipsAJavaThatIsTooOld(String version) throws IOException, InterruptedException {
+        java("old", "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"" + version + "\"\n", "echo old");
+        java("new", "JAVA_VERSION=\"21.0.1\"\n", "echo new; for word; do echo \"<$word>\"; done; echo $LC_ALL");
+        assertThat(start("old", "new").lines())
+                .startsWith("new")
+                .contains("<" + work.resolve("home/lib/a.jar") + ":" + work.resolve("home/lib/b.jar") + ">")
+                .endsWith("<dev.quorate.dist.Main>", "<--name=a b>", "C.UTF-8");
+        assertThat(start("new", "old")).startsWith("new");
+    }
+
+    @Test
+    void asksAJavaWithoutAReleaseFileForItsVersion() throws IOException, InterruptedException {
+        java("old", "", "echo 'openjdk version \"11.0.20\" 2023-07-18' >&2");
+        java("new", "", "echo 'openjdk version \"17.0.9\" 2023-10-17' >&2");
+        assertThat(start("old", "new")).startsWith("openjdk version \"17.0.9\"");
+    }
+
+    @Test
+    void appendsAddedLibrariesToTheClassPath() throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"21.0.1\"\n", "for word; do echo \"<$word>\"; done");
+        Path added = Files.createDirectories(work.resolve("home/lib/ext")).resolve("c.jar");
+        Files.createFile(added);
+        assertThat(start("new", "new")).contains("b.jar:" + added + ">");
+    }
+
+    @Test
+    void startsTheCommandLineUnderTheNameOfTheFile() throws IOException, InterruptedException {
+        Files.createDirectories(work.resolve("home/compat"));
+        Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/compat/etcdutl"));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        java("some", "JAVA_VERSION=\"17\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
+        assertThat(start("compat/etcdutl", "some", "some").lines())
+                .contains("<-Dquorate.program=etcdutl>", "<" + work.resolve("home/lib/c.jar") + ">")
+                .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"watch a, false", "lease keep-alive 1, false", "lock watch, true", "--user watch elect a b, true"})
+    void handlesSignalsIfTheCommandHoldsSomething(String line, boolean handles)
+            throws IOException, InterruptedException {
+        Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/bin/quoratectl"));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        java("some", "JAVA_VERSION=\"17.0.9\"\n", "echo \"$@\"");
+
+        assertThat(start("bin/quoratectl", "some", "some", line.split(" ")).contains("-Xrs"))
+                .isNotEqualTo(handles);
+    }
+
+    /** Runs the launcher of the server after some commands of the shell. */
+    private Program startAfter(String commands, String... words) throws IOException, InterruptedException {
+        return Program.run(List.of(
+                "bash",
+                "-c",
+                "export JAVA_HOME=$1/new; " + commands + "; exec /bin/sh \"$1/home/bin/quorated\" "
+                        + String.join(" ", words),
+                "bash",
+                work.toString()));
+    }
+
+    /** Installs the real Java, which prints its settings instead of running the server. */
+    private void installRealJava() throws IOException {
+        java(
+                "new",
+                "JAVA_VERSION=\"17\"\n",
+                "for word; do shift; [ \"$word\" = -cp ] && word=-version; set -- \"$@\" \"$word\"; done; exec '"
+                        + System.getProperty("java.home") + "/bin/java' -XX:+PrintCommandLineFlags \"$@\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "export JAVA_TOOL_OPTIONS='-XX:+UseG1GC -Xmx64m', +UseParallelGC, MaxHeapSize=67108864",
+        "export JDK_JAVA_OPTIONS='-XX:+UseSerialGC -XX:MaxHeapSize=134217728', +UseParallelGC, MaxHeapSize=134217728",
+        "export _JAVA_OPTIONS='-XX:+UseG1GC -Xmx65536K', +UseG1GC, MaxHeapSize=67108864",
+        "export JAVA_TOOL_OPTIONS=-XX:+UseG1GC QUORATE_JAVA_OPTS='-XX:+UseSerialGC -Xmx1g', +UseSerialGC, NewSize=",
+        "export QUORATE_JAVA_OPTS=-Xmx511m, +UseParallelGC, MaxHeapSize=",
+        "export QUORATE_JAVA_OPTS='-Xmx4g -XX:+UseParallelGC', +UseParallelGC, InitialHeapSize=268435456",
+        "export JAVA_TOOL_OPTIONS='-XX:+UseParallelGC -Xmx512m', +UseG1GC, InitialHeapSize=25165824",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:+UseParallelGC -Xmn200m', +UseParallelGC, MaxNewSize=209715200",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -Xmn200m -XX:MinHeapFreeRatio=60', +UseG1GC, MinHeapFreeRatio=60",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:MinHeapSize=128m', +UseG1GC, MinHeapSize=134217728",
+        "export QUORATE_JAVA_OPTS='-Xmx1g -XX:-UseG1GC', +UseParallelGC, MaxHeapSize=",
+        "ulimit -v 2000000, +UseParallelGC, MaxRAM=",
+        "ulimit -v 2500000; export QUORATE_JAVA_OPTS=-Xmx512m, +UseG1GC, MaxHeapSize="
+    })
+    void startsTheJvmBesideOptionsAndLimitsOfTheUser(String commands, String collector, String size)
+            throws IOException, InterruptedException {
+        installRealJava();
+
+        Program result = startAfter(commands);
+
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+        assertThat(result.out() + result.err()).contains("-XX:" + collector, "-XX:" + size);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "600, '', 100",
+        "2000, '', 512",
+        "20000, '', 3600",
+        "20000, -Xmx256m, 512",
+        "20000, -Xmx4g, 1843",
+        "20000, -Xmx16g, 1808"
+    })
+    void letsDirectMemoryGrowWithTheHeap(int machineMebibytes, String options, int directMebibytes)
+            throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$@\"");
+        Path script = work.resolve("home/lib/prepare-jvm");
+        Files.writeString(script, Files.readString(script).replace("/proc/", work + "/"));
+        Files.writeString(work.resolve("meminfo"), "MemTotal: " + machineMebibytes * 1024 + " kB\n");
+
+        assertThat(startAfter("export QUORATE_JAVA_OPTS=" + options).out())
+                .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
+    }
+
+    /** The JVM reads the real files, so it does not see this limit. */
+    @ParameterizedTest
+    @CsvSource({"quorated, '', 820", "quoratectl, '', 512", "quorated, -XX:MaxRAM=1000m, 400"})
+    void fitsTheHeapIntoALimitThatTheJvmMisses(String launcher, String options, long heapMebibytes)
+            throws IOException, InterruptedException {
+        installRealJava();
+        Files.write(work.resolve("home/bin/quorated"), Files.readAllBytes(LAUNCHER.resolveSibling(launcher)));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
+        replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
+        replaceIn("prepare-jvm", "/sys/fs/cgroup", work.toString());
+        Files.writeString(work.resolve("meminfo"), "MemTotal: 16777216 kB\n");
+        Files.writeString(work.resolve("cgroup"), "0::/\n");
+        Files.writeString(work.resolve("memory.max"), (2L << 30) + "\n");
+
+        Program result = startAfter("export JAVA_TOOL_OPTIONS=" + options);
+
+        long heap = Long.parseLong(result.err().replaceFirst("(?s).* -XX:MaxHeapSize=(\\d+).*", "$1"));
+        assertThat(heap >> 20).isBetween(heapMebibytes - 4, heapMebibytes + 4);
+    }
+
+    @Test
+    void dropsTheCarriageReturnAfterOptions() throws IOException, InterruptedException {
+        installRealJava();
+
+        assertThat(startAfter("export QUORATE_JAVA_OPTS=$'-Xmx64m\\r'").err())
+                .contains("-XX:MaxHeapSize=67108864", "-XX:+UseParallelGC");
+    }
+
+    @Test
+    void prefersTheJavaOfTheInstallation() throws IOException, InterruptedException {
+        java("home/runtime", "JAVA_VERSION=\"17\"\n", "echo own");
+        java("new", "JAVA_VERSION=\"25\"\n", "echo other");
+
+        assertThat(start("new", "new")).isEqualTo("own\n");
+    }
+
+    private void replaceIn(String script, String text, String replacement) throws IOException {
+        Path file = work.resolve("home/lib").resolve(script);
+        assertThat(file).content().contains(text);
+        Files.writeString(file, Files.readString(file).replace(text, replacement));
+    }
+
+    /** Installs all that creates archives, and a Java that runs {@code dump} for that, on a machine with 4 GiB. */
+    private void installArchiving(String version, String dump) throws IOException {
+        for (String script : List.of("bin/quorate-archive-classes", "lib/train")) {
+            Path file = work.resolve("home").resolve(script);
+            Files.copy(LAUNCHER.resolveSibling(file.getFileName()), file);
+        }
+        for (String program : List.of("quorated", "quorate-archive-classes")) {
+            assertThat(work.resolve("home/bin").resolve(program).toFile().setExecutable(true))
+                    .isTrue();
+        }
+        for (String file : List.of("home/lib/a.jar", "home/lib/b.jar", "home/lib/quorated.classes", "dumps")) {
+            Files.createFile(work.resolve(file));
+        }
+        standIn("nice", "export NICE=$2; shift 2; exec \"$@\""); // the real one would wait for the other tests
+        Files.writeString(work.resolve("meminfo"), "MemTotal: 4194304 kB\n");
+        replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
+        replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
+        java("new", "JAVA_VERSION=\"" + version + "\"\n", """
+                work='%s'
+                case $* in
+                  *AOTMode=record*) touch training ;;
+                  *-Xshare:dump* | *AOTMode=create*) echo "$NICE" >> "$work/dumps"; echo noise; touch archive; %s ;;
+                  *) for word; do case $word in *.jsa | *.aot) echo "$word" ;; esac; done ;;
+                esac""".formatted(work, dump));
+    }
+
+    /** Lets the launcher wait for the creation, so that a test can check that none was started. */
+    private void installArchivingInForeground(String version, String dump) throws IOException {
+        installArchiving(version, dump);
+        replaceIn("prepare-jvm", "\"$program\" &\n", "\"$program\"\n");
+    }
+
+    /** Starts the server, and returns the option with its archive, or nothing. */
+    private String archiveAfter(String commands) throws IOException, InterruptedException {
+        Program result = startAfter("unset QUORATE_AUTO_ARCHIVE QUORATE_CACHE_DIR XDG_CACHE_HOME; "
+                + "export HOME=$1 PATH=$1/tools:$PATH; cd $1; "
+                + commands);
+        assertThat(result).isEqualTo(new Program(0, result.out(), ""));
+        return result.out().strip();
+    }
+
+    private List<String> dumps() throws IOException {
+        return Files.readAllLines(work.resolve("dumps"));
+    }
+
+    private List<String> createdFiles() throws IOException {
+        try (Stream<Path> files = Files.list(work.resolve("home/lib"))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("quorated") && !name.endsWith(".classes"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void createsOneArchiveInTheBackgroundWithoutThePipesOfTheCommand() throws IOException, InterruptedException {
+        installArchiving("17", "until [ -e \"$work/go\" ] || [ ! -d \"$work\" ]; do sleep 0.05; done");
+        String fourStarts = "for i in 1 2 3 4; do sh home/bin/quorated 7>&1 63>&1 & done 2>&1 | cat";
+
+        assertThat(archiveAfter(fourStarts)).isEmpty();
+        Files.createFile(work.resolve("go"));
+        Conditions.await(
+                "the archive alone", () -> String.join(" ", createdFiles()).matches("quorated-17-\\d+\\.jsa"));
+
+        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=" + work + "/home/lib/quorated-17-");
+        assertThat(dumps()).containsExactly("19");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo more >> home/lib/b.jar",
+                "touch -t 200101010000 home/lib/a.jar",
+                "echo 1 > home/lib/checksum",
+                "mkdir home/lib/ext; touch home/lib/ext/c.jar",
+                "mkdir new/lib; touch new/lib/modules",
+                "mv home moved; ln -s moved home",
+                "touch -t 200101010000 home/lib/*.aot; chmod g+w home/lib/*.aot"
+            })
+    void replacesAnArchiveAfterAChange(String change) throws IOException, InterruptedException {
+        installArchivingInForeground("25", ":");
+        archiveAfter(":");
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+
+        assertThat(archiveAfter(change)).isEmpty();
+
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+        assertThat(dumps()).hasSize(2);
+    }
+
+    @Test
+    void keepsThreeArchives() throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        archiveAfter("for i in 1 2 3 4; do touch -t 200${i}01010000 home/lib/quorated-17-$i.jsa; done");
+
+        assertThat(createdFiles())
+                .filteredOn(name -> name.endsWith(".jsa"))
+                .hasSize(3)
+                .contains("quorated-17-3.jsa", "quorated-17-4.jsa");
+    }
+
+    @Test
+    void repeatsAFailedCreationOnlyOnAnotherDay() throws IOException, InterruptedException {
+        installArchivingInForeground("17", "exit 1");
+        standIn("date", "cat " + work + "/day");
+
+        for (String day : List.of("1", "1", "2", "2")) {
+            assertThat(archiveAfter("echo " + day + " > day")).isEmpty();
+        }
+
+        assertThat(dumps()).hasSize(2);
+        assertThat(createdFiles()).singleElement().asString().endsWith(".tried-2");
+    }
+
+    @Test
+    void takesOverFromACreationThatWasKilled() throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        archiveAfter("mkdir home/lib/quorated.work");
+        assertThat(dumps()).isEmpty();
+
+        archiveAfter("touch -t 200101010000 home/lib/quorated.work");
+
+        assertThat(createdFiles()).singleElement().asString().endsWith(".jsa");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "export QUORATE_AUTO_ARCHIVE=false",
+                "export QUORATE_JAVA_OPTS=-Xshare:off",
+                "echo MemTotal: 500000 kB > meminfo",
+                "rm home/lib/quorated.classes"
+            })
+    void createsNoArchive(String commands) throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+
+        assertThat(archiveAfter(commands)).isEmpty();
+
+        assertThat(createdFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ":, .cache/quorate",
+        "export XDG_CACHE_HOME=$1/x, x/quorate",
+        "export XDG_CACHE_HOME=$1/x QUORATE_CACHE_DIR=$1/q, q",
+        "unset HOME, ''",
+        "mkdir -p -m 777 open; export QUORATE_CACHE_DIR=$1/open, ''",
+        "mkdir -p -m 770 open; export QUORATE_CACHE_DIR=$1/open/below, ''"
+    })
+    void usesAPrivateCacheWithoutWriteAccess(String commands, String folder) throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+        replaceIn("prepare-jvm", "[ ! -w \"$folder\" ]", "true"); // permissions do not stop root
+        archiveAfter(commands);
+
+        assertThat(archiveAfter(commands).replaceAll(".*=|/quorated-.*", ""))
+                .isEqualTo(folder.isEmpty() ? "" : work + "/" + folder);
+        assertThat(dumps()).hasSize(folder.isEmpty() ? 0 : 1);
+        assertThat(createdFiles()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xshare:off", "-XX:+AutoCreateSharedArchive", "-XX:AOTCacheOutput=own"})
+    void omitsTheAotCacheIfTheJvmWouldRefuseIt(String options) throws IOException, InterruptedException {
+        installArchivingInForeground("25", ":");
+        archiveAfter(":");
+
+        assertThat(archiveAfter("export QUORATE_JAVA_OPTS=" + options)).isEmpty();
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+    }
+
+    private void standIn(String name, String script) throws IOException {
+        Path program = Files.createDirectories(work.resolve("tools")).resolve(name);
+        Files.writeString(program, "#!/bin/sh\n" + script + "\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void startsWithTheProgramsOfMacOs() throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$LC_ALL <$LD_LIBRARY_PATH> $*\"");
+        standIn("uname", "echo Darwin");
+        standIn("sysctl", "[ \"$*\" = '-n hw.memsize' ] && echo 629145600");
+        standIn("java", "touch " + work + "/dialog");
+        standIn("java_home", "echo " + work + "/new");
+        replaceIn("find-java", "/usr/bin/java", work + "/tools/java");
+        replaceIn("find-java", "/usr/libexec/", work + "/tools/");
+        replaceIn("find-java", "/proc/", "/no-proc/");
+        replaceIn("prepare-jvm", "/proc/", "/no-proc/");
+
+        Program result = startAfter("unset JAVA_HOME LD_LIBRARY_PATH; PATH=$1/tools:$PATH");
+
+        assertThat(result.err()).isEmpty();
+        assertThat(result.out()).startsWith("en_US.UTF-8 <> ").contains(" -Xmx180m ", " -Dquorate.rocksdb.library= ");
+        assertThat(work.resolve("dialog")).doesNotExist();
+    }
+
+    @Test
+    void startsWithoutProcAndWithoutPrograms() throws IOException, InterruptedException {
+        installRealJava();
+        Path script = work.resolve("home/lib/prepare-jvm");
+        Files.writeString(script, Files.readString(script).replace("/proc/", "/no-proc/"));
+        Files.writeString(work.resolve("home/VERSION"), "one\ntwo\n");
+
+        assertThat(startAfter("PATH=/nothing").err())
+                .contains("MaxRAMPercentage=40")
+                .doesNotContain("no-proc");
+        assertThat(startAfter("PATH=/nothing", "--version")).isEqualTo(new Program(0, "one\ntwo\n", ""));
+    }
+
+    @Test
+    void replacesClosedDescriptorsAndADeletedDirectory() throws IOException, InterruptedException {
+        java(
+                "new",
+                "JAVA_VERSION=\"17\"\n",
+                "cat && echo out && echo err >&2 && [ -n \"$(pwd -P)\" ] && ! touch file && exit 7");
+
+        assertThat(startAfter("mkdir gone; cd gone; rmdir ../gone; exec <&- >&- 2>&-")
+                        .exitCode())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void explainsALimitOfVirtualMemoryThatIsTooLow() throws IOException, InterruptedException {
+        installRealJava();
+
+        assertThat(startAfter("ulimit -v 500000"))
+                .isEqualTo(new Program(
+                        1,
+                        "",
+                        "quorated: the limit of virtual memory (ulimit -v) is 500000 KiB; Java needs 1310720\n"));
+    }
+}

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.SnapshotResponse;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The retention of backups with real members and the real file format. */
+@Timeout(120)
+class SharedBackupFolderTest {
+    @TempDir
+    Path folder;
+
+    private EmbeddedMember start(String data, String token, Optional<Path> backups) {
+        return EmbeddedMember.on(folder.resolve(data))
+                .initialClusterToken(token)
+                .configure(config -> config.withMaintenance(maintenance ->
+                        maintenance.withBackup(any -> new BackupConfig(backups, Duration.ofHours(1), 1))))
+                .start();
+    }
+
+    /** Writes a file as earlier releases did: the stream of a snapshot under the name of a backup. */
+    private Path save(EmbeddedMember member, String year) throws IOException {
+        Path file = folder.resolve("backup-" + year + "-01-01T00-00-00Z.db");
+        try (SnapshotStream stream = member.maintenance().snapshot().join();
+                OutputStream out = Files.newOutputStream(file)) {
+            for (SnapshotResponse chunk = stream.next(); chunk != null; chunk = stream.next()) {
+                chunk.blob().writeTo(out);
+            }
+        }
+        return file;
+    }
+
+    @Test
+    void aMemberThatStartsEmptyDeletesOnlyTheBackupThatItSupersedes() throws Exception {
+        Path foreign;
+        Path superseded;
+        Path future;
+        Path good;
+        try (EmbeddedMember other = start("other", "two", Optional.empty());
+                EmbeddedMember lost = start("lost", "one", Optional.empty())) {
+            foreign = save(other, "2001");
+            superseded = save(lost, "2002");
+            future = save(lost, "2999");
+            lost.kv().put(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY)).join();
+            good = save(lost, "2003");
+        }
+        Path text = Files.writeString(folder.resolve("backup-2004-01-01T00-00-00Z.db"), "text".repeat(5000));
+
+        try (EmbeddedMember empty = start("empty", "one", Optional.of(folder))) {
+            long cluster = empty.maintenance().status().join().header().clusterId();
+            Path latest = folder.resolve(".latest-" + Long.toHexString(cluster));
+            Conditions.await("the link to the new backup", () -> Files.exists(latest));
+
+            assertThat(Files.readSymbolicLink(latest).toString()).matches("backup-[-0-9]{10}T[-0-9]{8}Z\\.db");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(latest)))
+                    .isEqualTo("rw-------");
+        }
+        assertThat(superseded).doesNotExist();
+        assertThat(new Path[] {foreign, future, good, text}).allMatch(Files::exists);
+    }
+}

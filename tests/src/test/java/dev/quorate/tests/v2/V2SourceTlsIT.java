@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.v2;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.ServerProcess;
+import dev.quorate.tests.harness.TestPrograms;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Discovery and the live copy trust the store of the JVM, under the same rules as other connections. */
+@Timeout(180)
+class V2SourceTlsIT {
+    private static final String REFUSAL = "x509: certificate is not valid for any names";
+
+    @Test
+    void refusesACertificateWithOnlyACommonName(@TempDir Path work)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        TestAuthority authority = TestAuthority.create(work, "authority");
+        TestCertificate own = authority.issue("source", CertificateSpec.named("localhost"));
+        String options = trusting(authority.write("ca.crt"));
+        int plain = FreePort.next();
+        int secure = FreePort.next();
+        String urls = "http://127.0.0.1:" + plain + ",https://127.0.0.1:" + secure;
+        ServerCommand source = ServerCommand.quorate(work.resolve("source"))
+                .clients(urls, plain)
+                .flags("--enable-v2", "--cert-file=" + own.cert(), "--key-file=" + own.key());
+        try (ServerProcess running = source.start()) {
+            Program copy = Program.run(List.of(
+                    "env",
+                    "QUORATE_JAVA_OPTS=" + options,
+                    TestPrograms.quorate().resolveSibling("../bin/quoratectl").toString(),
+                    "--endpoints=" + running.endpoint(),
+                    "migrate",
+                    "--dry-run",
+                    "--from=https://localhost:" + secure));
+            assertThat(copy.err()).contains(REFUSAL);
+
+            ServerCommand joining = ServerCommand.quorate(work.resolve("joining"))
+                    .flags("--discovery=https://localhost:" + secure + "/v2/keys/c")
+                    .javaOptions(options);
+            try (ServerProcess waiting = joining.spawn()) {
+                waiting.awaitLine(REFUSAL);
+                waiting.kill();
+            }
+        }
+    }
+
+    /** Returns the options of a JVM that trusts an authority. */
+    private static String trusting(Path authority) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        Path file = authority.resolveSibling("trust.jks");
+        try (InputStream in = Files.newInputStream(authority);
+                OutputStream out = Files.newOutputStream(file)) {
+            store.setCertificateEntry(
+                    "authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            store.store(out, "unused".toCharArray());
+        }
+        return "-Djavax.net.ssl.trustStore=" + file;
+    }
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.v3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.tests.harness.TestPrograms;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Random requests have the same results at real etcd and Quorate. For longer runs use {@code dev/diff --seeds 1-20
+ * --count 5000}.
+ *
+ * <p>Not covered, because real etcd fails or its result is random:
+ *
+ * <ul>
+ *   <li>the transactions of {@link HarmfulTxns};
+ *   <li>streamed ranges with a sort target but no sort order;
+ *   <li>more than twelve keys sorted by anything except the key;
+ *   <li>lease ids chosen by the server, because they are part of the hash;
+ *   <li>leases that expire during the test;
+ *   <li>empty ranges of users without the role root: whether etcd permits them depends on the order in which
+ *       permissions were granted;
+ *   <li>hashes at compacted revisions from before a restart: only Quorate is restarted, and real etcd keeps them in
+ *       memory.
+ * </ul>
+ *
+ * <p>Not covered, because Quorate differs on purpose:
+ *
+ * <ul>
+ *   <li>progress notifications on a stream with a watcher canceled by compaction, which Quorate still sends to the
+ *       other watchers;
+ *   <li>the size of responses with many past events, which Quorate limits, and how events of other watchers on the same
+ *       stream are batched meanwhile;
+ *   <li>whether new events of several revisions share a response, which Quorate allows while many responses wait;
+ *   <li>server reflection, which etcd does not offer.
+ * </ul>
+ */
+class DifferentialIT {
+    /** File system in memory, so that tests do not wait for a disk. */
+    private static final File MEMORY = new File("/dev/shm");
+
+    private static final long MEMORY_BYTES_MIN = 4L << 30;
+
+    static LongStream seeds() {
+        String[] ends = System.getProperty("quorate.diff.seeds", "1-2").split("-");
+        return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void givesSameResultsAsRealEtcd(long seed) throws IOException, InterruptedException {
+        compare(seed, "requests", StepGenerator::new, 5000, 33);
+    }
+
+    /** Several users send requests, with and without permissions, while users, roles and permissions change. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void givesSameResultsAsRealEtcdWithAuthentication(long seed) throws IOException, InterruptedException {
+        compare(seed, "requests of users", AuthSteps::new, 1500, 75);
+    }
+
+    /**
+     * Compares the servers.
+     *
+     * @param standardCount number of requests, unless set by {@code quorate.diff.count}
+     * @param rejectedPercentMax share of requests that may be rejected
+     */
+    private static void compare(
+            long seed,
+            String kind,
+            Function<GeneratorState, Supplier<Step>> steps,
+            int standardCount,
+            int rejectedPercentMax)
+            throws IOException, InterruptedException {
+        Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
+        int count = Integer.getInteger("quorate.diff.count", standardCount);
+        List<String> storages = List.of(
+                System.getProperty("quorate.diff.storage", "rocksdb,h2,memory").split(","));
+        Path work = workDir();
+        try {
+            DifferentialRun.Result result = DifferentialRun.run(
+                    new DifferentialRun.Setting(etcd, TestPrograms.quorate(), storages, work, steps), seed, count);
+            System.out.printf(
+                    "diff: seed %d, %d %s to etcd and to each of %s: %d differences, %d rejected, %.0f requests/s%n",
+                    seed, count, kind, storages, result.differences().size(), result.rejected(), result.perSecond());
+            assertThat(result.differences())
+                    .as("dev/diff --storage %s --seed %d --count %d", String.join(",", storages), seed, count)
+                    .isEmpty();
+            assertThat(result.rejected())
+                    .as("number of rejected requests, which compare little")
+                    .isLessThan(Math.max(100, count * rejectedPercentMax / 100));
+        } finally {
+            delete(work);
+        }
+    }
+
+    private static Path workDir() throws IOException {
+        return MEMORY.canWrite() && MEMORY.getUsableSpace() >= MEMORY_BYTES_MIN
+                ? Files.createTempDirectory(MEMORY.toPath(), "quorate-diff")
+                : Files.createTempDirectory("quorate-diff");
+    }
+
+    private static void delete(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
