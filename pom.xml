@@ -376,7 +376,7 @@
       <modules>
         <module>dist</module>
         <module>tests</module>
-        <module>bench</module>
+        <module>dev/measure/bench</module>
         <module>checks</module>
       </modules>
     </profile>

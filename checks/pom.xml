@@ -94,9 +94,9 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
-          <includes><include>*/src/main/java/**/*.java</include><include>support/*/src/main/java/**/*.java</include><include>addons/*/src/main/java/**/*.java</include></includes>
+          <includes><include>*/src/main/java/**/*.java</include><include>support/*/src/main/java/**/*.java</include><include>addons/*/src/main/java/**/*.java</include><include>dev/measure/bench/src/main/java/**/*.java</include></includes>
           <excludes><exclude>**/module-info.java</exclude></excludes>
-          <testIncludes><include>*/src/test/java/**/*.java</include><include>support/*/src/test/java/**/*.java</include><include>addons/*/src/test/java/**/*.java</include></testIncludes>
+          <testIncludes><include>*/src/test/java/**/*.java</include><include>support/*/src/test/java/**/*.java</include><include>addons/*/src/test/java/**/*.java</include><include>dev/measure/bench/src/test/java/**/*.java</include></testIncludes>
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">
             <arg>${compiler.werror}</arg>

@@ -26,7 +26,7 @@
     <plugins>
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions></plugin>
       <plugin>
-        <!-- Class path of the dependencies, for dev/simulate -->
+        <!-- Class path of the dependencies, for dev/test/simulate -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

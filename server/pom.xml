@@ -35,7 +35,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Class path of the dependencies, for dev/simulate -->
+        <!-- Class path of the dependencies, for dev/test/simulate -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -47,7 +47,7 @@
             <configuration><usedDependencies><dependency>dev.quorate:quorate-client</dependency></usedDependencies></configuration> <!-- found by its URL -->
           </execution>
           <execution>
-            <!-- For dev/start-times -->
+            <!-- For dev/measure/start-times -->
             <id>class-path</id><phase>${class-path.phase}</phase><goals><goal>build-classpath</goal></goals>
             <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/classpath</outputFile></configuration>
           </execution>

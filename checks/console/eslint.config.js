@@ -1,4 +1,4 @@
-// Paths are relative to the top of the repository, where dev/console runs ESLint.
+// Paths are relative to the top of the repository, where dev/test/console runs ESLint.
 import js from '@eslint/js';
 import globals from 'globals';
 

@@ -1,5 +1,5 @@
 // Members and a browser for the tests of the console. All that a function starts ends with the test that it is given.
-// dev/console sets CONSOLE_DISTRIBUTION, CONSOLE_CHROMIUM and, if screenshots are wanted, CONSOLE_SCREENSHOTS.
+// dev/test/console sets CONSOLE_DISTRIBUTION, CONSOLE_CHROMIUM and, if screenshots are wanted, CONSOLE_SCREENSHOTS.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
 function setting(name) {
-  assert.ok(process.env[name], `${name} is not set: run the tests with dev/console`);
+  assert.ok(process.env[name], `${name} is not set: run the tests with dev/test/console`);
   return process.env[name];
 }
 

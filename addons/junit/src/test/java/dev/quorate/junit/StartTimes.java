@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Prints how long stores take from their start to the first write. {@code dev/start-times} runs it. */
+/** Prints how long stores take from their start to the first write. {@code dev/measure/start-times} runs it. */
 final class StartTimes {
     private StartTimes() {}
 

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Run of a parser under Jazzer, which is guided by coverage. Only {@code dev/fuzz} puts Jazzer on the class path. It
+ * Run of a parser under Jazzer, which is guided by coverage. Only {@code dev/test/fuzz} puts Jazzer on the class path. It
  * gives each run a folder with the file {@code options}.
  */
 public final class GuidedRun {

@@ -100,7 +100,7 @@ public final class Mutations {
 
     /**
      * Parses valid inputs, which must be accepted, and then random changes of them. A test method calls this once, and
-     * is thereby a target of {@code dev/fuzz}, under which Jazzer makes the changes.
+     * is thereby a target of {@code dev/test/fuzz}, under which Jazzer makes the changes.
      */
     public void checkMutationsOf(String... valid) {
         for (String input : valid) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Runs all scripts of a directory. Prints a line per file, the blocks with unexpected output, and a summary.
  *
- * <p>Started by {@code dev/corpus}. The exit code is 0 if the output of all blocks is as expected.
+ * <p>Started by {@code dev/test/corpus}. The exit code is 0 if the output of all blocks is as expected.
  */
 public final class Corpus {
     private final PrintStream out;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs simulations of cores. {@code dev/simulate} runs more seeds. */
+/** Runs simulations of cores. {@code dev/test/simulate} runs more seeds. */
 final class SimulationTest {
     private static final int EVENTS = 20_000;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs simulations of whole nodes. {@code dev/simulate} runs more seeds. */
+/** Runs simulations of whole nodes. {@code dev/test/simulate} runs more seeds. */
 final class ClusterSimulationTest {
     private static final int EVENTS = 20_000;
     private static final int SEEDS = 10;
@@ -23,7 +23,7 @@ final class ClusterSimulationTest {
             try {
                 simulation.run(EVENTS);
             } catch (Violation e) {
-                throw new AssertionError("dev/simulate --seed " + seed + " --profile " + profile.label(), e);
+                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile " + profile.label(), e);
             }
             written += simulation.history().answeredWrites();
             read += simulation.history().answeredReads();

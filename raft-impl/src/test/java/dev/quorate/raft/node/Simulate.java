@@ -5,7 +5,7 @@ import dev.quorate.raft.core.Simulation;
 import dev.quorate.raft.simulation.Seeds;
 import java.util.concurrent.ExecutionException;
 
-/** Runs simulations of Raft. Started by {@code dev/simulate}. */
+/** Runs simulations of Raft. Started by {@code dev/test/simulate}. */
 public final class Simulate {
     private Simulate() {}
 

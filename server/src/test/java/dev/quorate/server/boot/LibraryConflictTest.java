@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The errors are those that real conflicts cause; {@code dev/outside} runs such conflicts. */
+/** The errors are those that real conflicts cause; {@code dev/release/outside} runs such conflicts. */
 class LibraryConflictTest {
     private static final String REMEDY = "dev.quorate:quorate-shaded";
 

@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Short simulations of the library's recipes. {@code dev/simulate --profile recipes} runs more seeds. */
+/** Short simulations of the library's recipes. {@code dev/test/simulate --profile recipes} runs more seeds. */
 final class RecipesSimulationTest {
     private static final int SEEDS = 6;
     private static final int SEEDS_MAX = 60;
@@ -22,7 +22,7 @@ final class RecipesSimulationTest {
                 simulation.run(20_000);
                 missing.removeAll(simulation.tally().occurred());
             } catch (Violation e) {
-                throw new AssertionError("dev/simulate --seed " + seed + " --profile recipes", e);
+                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile recipes", e);
             }
         }
         assertThat(missing).isEmpty();

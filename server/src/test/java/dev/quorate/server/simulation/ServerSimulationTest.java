@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Short simulations of complete members. {@code dev/simulate --profile server} runs more seeds, and each of them twice.
+ * Short simulations of complete members. {@code dev/test/simulate --profile server} runs more seeds, and each of them twice.
  */
 final class ServerSimulationTest {
     private static final int EVENTS = 20_000;
@@ -28,7 +28,7 @@ final class ServerSimulationTest {
             assertThat(simulation.kv().acknowledged()).isGreaterThan(20);
             assertThat(simulation.watches().received()).isGreaterThan(20);
         } catch (Violation e) {
-            throw new AssertionError("dev/simulate --seed " + seed + " --profile server", e);
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile server", e);
         }
     }
 

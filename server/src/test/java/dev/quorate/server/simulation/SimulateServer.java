@@ -4,7 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.raft.simulation.Seeds;
 import java.util.concurrent.ExecutionException;
 
-/** Runs simulations of complete members. Started by {@code dev/simulate}. */
+/** Runs simulations of complete members. Started by {@code dev/test/simulate}. */
 public final class SimulateServer {
     private SimulateServer() {}
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Members that change between real etcd and Quorate on their data directories while clients write. After each change,
- * all members must have the same hash and all acknowledged writes. For longer runs use {@code dev/swap}.
+ * all members must have the same hash and all acknowledged writes. For longer runs use {@code dev/test/swap}.
  */
 class ProgramSwapIT {
     /** Lets each member write snapshots of its log, and truncate the log, between two changes. */

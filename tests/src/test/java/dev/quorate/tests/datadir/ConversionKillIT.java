@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills {@code quoratectl storage convert} at random moments. The member must then start with either the old or the new
- * store, without a difference. For longer runs use {@code dev/crash --convert --rounds 50 --megabytes 2000}.
+ * store, without a difference. For longer runs use {@code dev/test/crash --convert --rounds 50 --megabytes 2000}.
  */
 class ConversionKillIT {
     private static final List<String> ENGINES = List.of("bbolt", "rocksdb");
@@ -147,7 +147,7 @@ class ConversionKillIT {
             }
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "dev/crash --convert --megabytes " + megabytes + " --seed " + seed + ", round " + round
+                    "dev/test/crash --convert --megabytes " + megabytes + " --seed " + seed + ", round " + round
                             + ", files in " + work,
                     e);
         }

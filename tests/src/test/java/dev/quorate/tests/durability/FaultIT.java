@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must hold the same data.
  *
  * <p>Connections are cut only if the machine permits network namespaces; otherwise members are only killed and
- * suspended. For longer runs use {@code dev/crash --members 3 --rounds 100}.
+ * suspended. For longer runs use {@code dev/test/crash --members 3 --rounds 100}.
  */
 class FaultIT {
     private static final Workload.Pace PACE = new Workload.Pace(9, Duration.ZERO, 4_000, 100);
@@ -62,7 +62,7 @@ class FaultIT {
                 checkedResponses += workload.round("r" + i, () -> inject(fault, cluster, random), random);
             }
         } catch (AssertionError | RuntimeException | IOException e) {
-            String call = "dev/crash --members " + members + " --seed " + seed;
+            String call = "dev/test/crash --members " + members + " --seed " + seed;
             throw new AssertionError(call + ", round " + round + ", files in " + work + ": " + Workload.oneLine(e), e);
         }
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);

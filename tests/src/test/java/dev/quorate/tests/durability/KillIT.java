@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Kills the server at random moments while sixteen clients use it, restarts it, and checks its data against every
  * response that the clients received ({@link RecoveryCheck}). In some rounds the server is also killed while it starts.
- * For longer runs use {@code dev/crash --storage h2 --rounds 200}.
+ * For longer runs use {@code dev/test/crash --storage h2 --rounds 200}.
  */
 class KillIT {
     private static final int CLIENTS = 16;
@@ -89,7 +89,7 @@ class KillIT {
             }
         } catch (AssertionError | RuntimeException | IOException e) {
             throw new AssertionError(
-                    "dev/crash --storage " + storage + " --seed " + seed + ", round " + round + ", files in " + work,
+                    "dev/test/crash --storage " + storage + " --seed " + seed + ", round " + round + ", files in " + work,
                     e);
         }
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects one {@link SurroundingFault} after another into a cluster while clients write, and checks the members as
- * {@link FaultIT} does. Each fault is drawn once before any is repeated. For longer runs use {@code dev/crash
+ * {@link FaultIT} does. Each fault is drawn once before any is repeated. For longer runs use {@code dev/test/crash
  * --surroundings --rounds 200}.
  */
 @EnabledOnOs(OS.LINUX)
@@ -72,7 +72,7 @@ class SurroundingsIT {
                     seed, name, all.refusals() - refusals, checked, (System.nanoTime() - start) / 1_000_000);
         } catch (AssertionError | RuntimeException | IOException e) {
             throw new AssertionError(
-                    "dev/crash --surroundings --seed " + seed + ", " + name + ", logs in " + work + ": "
+                    "dev/test/crash --surroundings --seed " + seed + ", " + name + ", logs in " + work + ": "
                             + Workload.oneLine(e) + all.ended(),
                     e);
         }

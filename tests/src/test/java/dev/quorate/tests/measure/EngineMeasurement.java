@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares storage engines of Quorate and real etcd with the same data: cost of requests, size on disk, and how long
- * reads and writes wait while the store is compacted and defragmented. Started by {@code dev/engines}.
+ * reads and writes wait while the store is compacted and defragmented. Started by {@code dev/measure/engines}.
  */
 final class EngineMeasurement {
     private static final int PUTS_PER_TXN = 100;

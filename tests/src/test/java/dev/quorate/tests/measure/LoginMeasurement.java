@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
 
 /**
  * Measures logins, puts during an attack with wrong passwords, and the cost of authentication, at real etcd and Quorate
- * in turn. Started by {@code dev/logins}.
+ * in turn. Started by {@code dev/measure/logins}.
  */
 final class LoginMeasurement {
     private static final int USERS = 100;

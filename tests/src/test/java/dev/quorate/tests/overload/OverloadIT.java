@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Short form of {@code dev/overload}, which sets the properties for longer runs. */
+/** Short form of {@code dev/test/overload}, which sets the properties for longer runs. */
 class OverloadIT {
     @TempDir
     Path work;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random requests have the same results at real etcd and Quorate. For longer runs use {@code dev/diff --seeds 1-20
+ * Random requests have the same results at real etcd and Quorate. For longer runs use {@code dev/test/diff --seeds 1-20
  * --count 5000}.
  *
  * <p>Not covered, because real etcd fails or its result is random:
@@ -95,7 +95,7 @@ class DifferentialIT {
                     "diff: seed %d, %d %s to etcd and to each of %s: %d differences, %d rejected, %.0f requests/s%n",
                     seed, count, kind, storages, result.differences().size(), result.rejected(), result.perSecond());
             assertThat(result.differences())
-                    .as("dev/diff --storage %s --seed %d --count %d", String.join(",", storages), seed, count)
+                    .as("dev/test/diff --storage %s --seed %d --count %d", String.join(",", storages), seed, count)
                     .isEmpty();
             assertThat(result.rejected())
                     .as("number of rejected requests, which compare little")

@@ -123,7 +123,7 @@ final class DifferentialRun {
                     %s
                     %s:
                     %s
-                    repeat with: dev/diff --storage %s --seed %d --count %d\
+                    repeat with: dev/test/diff --storage %s --seed %d --count %d\
                     """.formatted(
                                 number,
                                 seed,
