@@ -97,7 +97,7 @@ class ModuleRulesTest {
             }
         }
         assertThat(Pattern.compile("(?s)```java\\R(.*?)```")
-                        .matcher(Files.readString(ROOT.resolve("docs/testing.md")))
+                        .matcher(Files.readString(ROOT.resolve("docs/java/testing.md")))
                         .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block.group(1)));

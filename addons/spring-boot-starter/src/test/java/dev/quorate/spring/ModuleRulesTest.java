@@ -27,7 +27,7 @@ class ModuleRulesTest {
                     .getCodeSource()
                     .getLocation());
     private static final Path ROOT = Path.of("..", "..");
-    private static final Path GUIDE = ROOT.resolve("docs/spring-boot.md");
+    private static final Path GUIDE = ROOT.resolve("docs/java/spring-boot.md");
 
     private static API.Status status(Class<?> type) {
         API mark = type.getNestHost().getAnnotation(API.class);

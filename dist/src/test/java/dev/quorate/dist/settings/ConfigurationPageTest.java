@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Generates the tables of {@code docs/configuration.md} from the declarations. */
+/** Generates the tables of {@code docs/operators/configuration.md} from the declarations. */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "operators", "configuration.md");
     private static final String COMMAND =
             "mvn -B -pl dist -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.record=true";
     private static final String MARK = "<!-- The rest is generated: " + COMMAND + " -->\n";
@@ -28,7 +28,7 @@ class ConfigurationPageTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(Files.readAllLines(PAGE))
-                .as("docs/configuration.md is out of date; run %s", COMMAND)
+                .as("docs/operators/configuration.md is out of date; run %s", COMMAND)
                 .containsExactlyElementsOf(expected.lines().toList());
     }
 

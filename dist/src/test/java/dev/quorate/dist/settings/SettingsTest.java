@@ -360,7 +360,7 @@ class SettingsTest {
         settings.process();
         assertThat(settings.warnings())
                 .containsExactly(
-                        "--enable-pprof has no effect on the Java virtual machine; docs/maintenance.md names the"
+                        "--enable-pprof has no effect on the Java virtual machine; docs/operators/maintenance.md names the"
                                 + " alternative");
     }
 

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
 public final class WalDamagedException extends RuntimeException {
     /** Advice for the operator of a member whose log is damaged. */
     public static final String REMEDY = "Replace this member, or if it is the only one, see \"Recover a single member"
-            + " with a damaged log\" in docs/operations.md";
+            + " with a damaged log\" in docs/operators/operations.md";
 
     private static final long serialVersionUID = 1L;
 

@@ -49,7 +49,7 @@ class DocumentsTest {
                     "java.util")
             .map(name -> "import " + name + ".*;\n")
             .collect(Collectors.joining());
-    private static final List<String> PAGES = List.of("README.md", "docs/embedding.md", "docs/client.md");
+    private static final List<String> PAGES = List.of("README.md", "docs/java/embedding.md", "docs/java/client.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\R(.*?)^```");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]*;");

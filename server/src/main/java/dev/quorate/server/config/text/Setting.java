@@ -50,7 +50,7 @@ public final class Setting {
         /** The server always behaves as if it were set. */
         BUILT_IN(""),
         /** The JVM has its own mechanism. */
-        REPLACED(" has no effect on the Java virtual machine; docs/maintenance.md names the alternative"),
+        REPLACED(" has no effect on the Java virtual machine; docs/operators/maintenance.md names the alternative"),
         /** A flag of old versions of etcd, which takes no argument and is not listed. */
         IGNORED(" has no effect; etcd ignores it too");
 
