@@ -4,7 +4,7 @@
   dev/measure/benchmark --json all.json                      all rows; run it on an otherwise idle machine
   dev/measure/benchmark --record DIR calm compact            two rows, with a flight recording of each
   dev/measure/benchmark --alone --keys 100000 --size 100     the rows of the large store, without etcd
-  dev/measure/benchmark --report all.json more.json --write  merges results into docs/performance.md and its chart
+  dev/measure/benchmark --report all.json more.json --write  merges results into docs/performance.md and README.md
 
 docs/performance.md describes the method. Progress goes to stderr and the table to stdout. Results are saved after each
 run. Exit codes: 0 success; 2 wrong usage, or a row could not be measured; 128+n ended by signal n.
@@ -32,7 +32,12 @@ from pair import Cluster, Failure, Figures
 
 TOP = Path(__file__).resolve().parents[2]
 SCALE = TOP / "target/benchmark/scale"
-WARM = {"put1000": "put1000", "get1000": "get1000", "put1": "put1", "watch": "watchmax"}  # row: workload of dev/measure/pair
+WARM = {
+    "put1000": "put1000",
+    "get1000": "get1000",
+    "put1": "put1",
+    "watch": "watchmax",
+}  # row: workload of dev/measure/pair
 LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "restart")
 ROWS = ("calm", "first", *WARM, "three", *LARGE)
 LOAD_LIMIT = 3600  # seconds for one load of dev/measure/scale
@@ -67,6 +72,7 @@ class Benchmark:
     def __init__(self, options: argparse.Namespace, root: Path) -> None:
         self.options, self.root = options, root
         self.figures: dict[str, dict[str, list[float]]] = {}
+        self.commit = commit(options.dist)
         self.sizes = {
             "keys": options.keys,
             "size": options.size,
@@ -84,7 +90,8 @@ class Benchmark:
         for name, value in figures.items():
             if value is not None:
                 self.figures.setdefault(f"{row}.{name}", {}).setdefault(server.side, []).append(value)
-        self.options.json.write_text(json.dumps({"setup": self.setup, "figures": self.figures}, indent=1) + "\n")
+        saved = {"setup": self.setup, "commit": self.commit, "figures": self.figures}
+        self.options.json.write_text(json.dumps(saved, indent=1) + "\n")
 
     @contextlib.contextmanager
     def servers(self, members: int = 1) -> Iterator[list[Cluster]]:
@@ -265,6 +272,12 @@ def describe(options: argparse.Namespace) -> Figures:
     }
 
 
+def commit(dist: Path) -> str:
+    """Returns the commit that a distribution was built from, with the suffix .dirty if there were changes."""
+    found = re.search(r"\+\d{14}\.([0-9a-f]{8}\S*)", (dist / "VERSION").read_text())
+    return found[1] if found else benchmark_report.UNKNOWN
+
+
 def build(options: argparse.Namespace) -> None:
     steps: list[list[str | Path]] = [
         [TOP / "dev/install-etcd", "3.7.1"],
@@ -299,7 +312,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--base-port", type=int, default=24790, metavar="PORT", help="the first of 16 ports on loopback (24790)")
     add("--json", type=absolute, default=SCALE.with_name(time.strftime("%Y%m%d-%H%M%S.json")), metavar="FILE")
     add("--report", type=Path, nargs="+", metavar="FILE", help="only print saved results; a later file replaces rows")
-    add("--write", action="store_true", help="with --report: update docs/performance.md and docs/performance.svg")
+    add("--write", action="store_true", help="with --report: update docs/performance.md, its chart and README.md")
     options = parser.parse_args()
     if unknown := set(options.rows) - set(ROWS):
         parser.error(f"unknown row: {' '.join(sorted(unknown))}")
@@ -330,7 +343,7 @@ def main() -> int:
     try:
         if not options.report:
             return 0 if measure(options) else 2
-        benchmark_report.report(options.report, TOP / "docs/performance.md" if options.write else None)
+        benchmark_report.report(options.report, TOP if options.write else None)
         return 0
     except (OSError, ValueError, subprocess.CalledProcessError) as failure:
         print(f"benchmark: {failure}", file=sys.stderr)

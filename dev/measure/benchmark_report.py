@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import math
 import statistics
+from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -64,12 +65,16 @@ FIGURES = (
     ("stopped.exit", "time to exit", "ms", None),
     ("stopped.time", "time", "ms", 0.25),
 )
+# The README has these figures, and all in which etcd is ahead.
+HEADLINES = ("put1000.throughput", "get1000.throughput", "compact.time", "idle.disk", "killed.time")
+UNKNOWN = "unknown"
 
 
 @dataclass(frozen=True)
 class Line:
     """One figure of both sides."""
 
+    name: str
     workload: str
     label: str
     unit: str
@@ -80,6 +85,13 @@ class Line:
     @property
     def ratio(self) -> float:
         return self.quorate / self.etcd
+
+    @property
+    def behind(self) -> bool:
+        return self.advantage(self.ratio) < 1
+
+    def amounts(self) -> list[str]:
+        return [amount(value, self.unit) for value in (self.etcd, self.quorate)]
 
     def advantage(self, ratio: float) -> float:
         """Returns how many times better than etcd a ratio is."""
@@ -124,23 +136,56 @@ def conditions(setup: Figures) -> str:
     return f"`dev/measure/benchmark{flags}` on {setup['hardware']}, with Java {setup['java']} and `{setup['storage']}`."
 
 
-def comparison(setup: Figures, lines: list[Line]) -> str:
-    rows, behind = [], dict[str, list[str]]()
-    for line in lines:
-        ratio = number(line.ratio)
-        if line.advantage(line.ratio) < 1:
-            ratio = f"**{ratio}**"
-            behind.setdefault(line.workload, []).append(line.label)
-        values = [amount(value, line.unit) for value in (line.etcd, line.quorate)]
-        rows.append([line.workload, line.label, *values, ratio, line.goal()])
-    text = (
-        f"{conditions(setup)}\nThe large store has {setup['keys']:,} keys with values of {setup['size']:,} bytes.\n\n"
+def commits(result: Figures) -> str:
+    """Names the commit of most figures, and then each figure that was measured on another one."""
+    measured = [(name, label, result["commits"][name]) for name, label, _, _ in FIGURES if name in result["commits"]]
+    counts = Counter(commit for _, _, commit in measured)
+    parts: list[str] = []
+    for commit, _ in counts.most_common():
+        labels: dict[str, list[str]] = {}
+        for name, label, own in measured:
+            if own == commit:
+                labels.setdefault(workload(name, result["setup"]), []).append(label)
+        figures = " and ".join(f'"{name}" ({", ".join(words)})' for name, words in labels.items())
+        parts.append(f"{commit} for {figures}" if parts else commit)
+    return f"Commit {'; '.join(parts)}."
+
+
+def caption(result: Figures) -> str:
+    store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
+    return f"{conditions(result['setup'])}\n{commits(result)}\n{store}\n\n"
+
+
+def compare(result: Figures) -> list[Line]:
+    """Returns the figures that both sides have."""
+    lines = []
+    for name, label, unit, target in FIGURES:
+        etcd, quorate = (median(result, name, side) for side in ("etcd", "quorate"))
+        if etcd and quorate:
+            lines.append(Line(name, workload(name, result["setup"]), label, unit, target, etcd, quorate))
+    return lines
+
+
+def comparison(result: Figures, targets: bool) -> str:
+    """All figures. A ratio is bold where etcd is ahead."""
+    rows = []
+    for line in compare(result):
+        ratio = f"**{number(line.ratio)}**" if line.behind else number(line.ratio)
+        rows.append([line.workload, line.label, *line.amounts(), ratio] + [line.goal()] * targets)
+    return caption(result) + table(
+        ["Workload", "Figure", "etcd", "Quorate", "Quorate / etcd"] + ["Target"] * targets, rows
     )
-    text += table(["Workload", "Figure", "etcd", "Quorate", "Quorate / etcd", "Target"], rows)
-    if behind:
-        text += "\n### Where etcd is ahead\n\nThese ratios are bold in the table.\n\n"
-        text += "".join(f"- {name}: {', '.join(labels)}\n" for name, labels in behind.items())
-    return text
+
+
+def headlines(result: Figures) -> str:
+    """The table of the README. The better value is bold."""
+    rows = []
+    for line in sorted(compare(result), key=lambda line: line.behind):
+        if line.behind or line.name in HEADLINES:
+            etcd, quorate = line.amounts()
+            values = [f"**{etcd}**", quorate] if line.behind else [etcd, f"**{quorate}**"]
+            rows.append([line.workload, line.label, *values])
+    return caption(result) + table(["Workload", "Figure", "etcd", "Quorate"], rows)
 
 
 def growth(results: list[Figures]) -> str:
@@ -152,7 +197,7 @@ def growth(results: list[Figures]) -> str:
             cells = [amount(value, unit) if value else "" for value in values]
             rows.append([workload(name, results[0]["setup"]), label, *cells])
     heads = ["{keys:,} keys of {size:,} bytes".format(**result["setup"]) for result in results]
-    commands = "".join(f"- {conditions(result['setup'])}\n" for result in results)
+    commands = "".join(f"- {conditions(result['setup'])} {commits(result)}\n" for result in results)
     return f"### Quorate alone\n\n{commands}\n{table(['Workload', 'Figure', *heads], rows)}"
 
 
@@ -173,7 +218,7 @@ def chart(lines: list[Line]) -> str:
         text(x(1) - 8, 18, "end", "← etcd is better"),
         text(x(1) + 8, 18, "start", "Quorate is better →"),
         text(870, 38, "end", "ratio"),
-        text(870, bottom + 20, "end", "The ratio is Quorate divided by etcd. A black mark is the target."),
+        text(870, bottom + 20, "end", "The ratio is Quorate divided by etcd."),
     ]
     for power in range(-3, 6):
         parts.append(f'<path d="M{x(2**power)} 44V{bottom}" stroke="{"#ddd" if power else "#555"}"/>')
@@ -183,41 +228,53 @@ def chart(lines: list[Line]) -> str:
         parts.append(text(x(1 / 8) - 10, top + 4, "end", f"{line.workload}: {line.label}"))
         colour = "#0072b2" if end > x(1) else "#d55e00"
         parts.append(f'<path d="M{x(1)} {top}H{end}" stroke="{colour}" stroke-width="12"/>')
-        if line.target:
-            parts.append(f'<path d="M{x(line.advantage(line.target))} {top - 8}v16" stroke="black" stroke-width="2"/>')
         parts.append(text(870, top + 4, "end", number(line.ratio)))
     return "\n".join([*parts, "</svg>\n"])
 
 
 def merge(files: list[Path]) -> list[Figures]:
-    """Returns one result for each setup. A figure of a later file replaces an earlier one."""
+    """Returns one result for each setup, with the commit of each figure. A later file replaces earlier figures."""
     merged: dict[str, Figures] = {}
     for file in files:
-        result = json.loads(file.read_text())
-        merged.setdefault(json.dumps(result["setup"], sort_keys=True), result)["figures"].update(result["figures"])
+        saved = json.loads(file.read_text())
+        empty = {"setup": saved["setup"], "figures": {}, "commits": {}}
+        result = merged.setdefault(json.dumps(saved["setup"], sort_keys=True), empty)
+        result["figures"].update(saved["figures"])
+        result["commits"].update(dict.fromkeys(saved["figures"], saved.get("commit", UNKNOWN)))
     return list(merged.values())
 
 
-def report(files: list[Path], page: Path | None) -> None:
-    """Prints the tables. With a page, it also replaces the generated part of it, and the chart beside it."""
-    results, parts, lines = merge(files), [], []
+def with_part(page: Path, parts: list[str]) -> str:
+    """Returns the text of a page with a new generated part."""
+    before, _, rest = page.read_text(encoding="utf-8").partition(BEGIN)
+    _, end, after = rest.partition(END)
+    if not end:
+        raise ValueError(f"{page} lacks the lines {BEGIN.strip()} and {END.strip()}")
+    return before + "\n".join([BEGIN, *parts, END]) + after
+
+
+def report(files: list[Path], top: Path | None) -> None:
+    """Prints the tables with the targets. With the top of a checkout, it also writes its documents."""
+    results = merge(files)
     paired = [result for result in results if not result["setup"]["alone"]]
     if len(paired) > 1:
         setups = "\n".join(conditions(result["setup"]) for result in paired)
         raise ValueError(f"results of different setups cannot share a table:\n{setups}")
-    for result in paired:
-        for name, label, unit, target in FIGURES:
-            etcd, quorate = (median(result, name, side) for side in ("etcd", "quorate"))
-            if etcd and quorate:
-                lines.append(Line(workload(name, result["setup"]), label, unit, target, etcd, quorate))
-        parts.append(comparison(result["setup"], lines))
-    if alone := [result for result in results if result["setup"]["alone"]]:
-        parts.append(growth(alone))
-    print(*parts, sep="\n", end="")
-    if page:
-        if lines:
-            page.with_suffix(".svg").write_text(chart(lines), encoding="utf-8")
-            parts.insert(0, f"![The ratios of the table below]({page.stem}.svg)\n")
-        text = page.read_text(encoding="utf-8")
-        generated = "\n".join([BEGIN, *parts, ""])
-        page.write_text(text[: text.index(BEGIN)] + generated + text[text.index(END) :], encoding="utf-8")
+    alone = [result for result in results if result["setup"]["alone"]]
+    last = [growth(alone)] if alone else []
+    print(*(comparison(result, targets=True) for result in paired), *last, sep="\n", end="")
+    if not top:
+        return
+    if any(UNKNOWN in result["commits"].values() for result in results):
+        raise ValueError('a result names no commit; measure a checkout or a package, or add "commit" to its file')
+    if not paired:
+        raise ValueError("the documents need a result beside etcd; add its file to --report")
+    page, readme = top / "docs/performance.md", top / "README.md"
+    picture = "![The ratios of the table below](performance.svg)\n"
+    texts = {
+        page: with_part(page, [picture, comparison(paired[0], targets=False), *last]),
+        page.with_suffix(".svg"): chart(compare(paired[0])),
+        readme: with_part(readme, [headlines(paired[0])]),
+    }
+    for path, text in texts.items():
+        path.write_text(text, encoding="utf-8")
