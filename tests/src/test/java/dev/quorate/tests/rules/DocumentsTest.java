@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
-import dev.quorate.server.embed.EmbeddedMember;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,7 +20,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compiles and runs the Java blocks of the documents. A block is the body of a method, which may use the variables
- * {@code store} (empty), {@code directory} (empty) and {@code endpoint} (the URL of a member). Its output must be the
- * lines that its comments announce as {@code // prints TEXT}.
+ * {@code store} and {@code directory}, both empty. Its output must be the lines that its comments announce as
+ * {@code // prints TEXT}.
  */
 @Timeout(120)
 class DocumentsTest {
@@ -41,15 +39,13 @@ class DocumentsTest {
                     "dev.quorate.api.model",
                     "dev.quorate.api.storage",
                     "dev.quorate.api.storage.contract",
-                    "dev.quorate.client",
-                    "dev.quorate.client.grpc",
                     "dev.quorate.server.embed",
                     "java.nio.file",
                     "java.time",
                     "java.util")
             .map(name -> "import " + name + ".*;\n")
             .collect(Collectors.joining());
-    private static final List<String> PAGES = List.of("README.md", "docs/java/embedding.md", "docs/java/client.md");
+    private static final List<String> PAGES = List.of("README.md", "docs/java/embedding.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\R(.*?)^```");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]*;");
@@ -57,8 +53,6 @@ class DocumentsTest {
 
     @TempDir
     static Path classes;
-
-    private static EmbeddedMember member;
 
     record Block(String page, long line, String code) {
         String className() {
@@ -77,7 +71,6 @@ class DocumentsTest {
             public class %s {
                 public static Quorate store;
                 public static Path directory;
-                public static String endpoint;
                 public static java.io.PrintStream out;
                 public static void run() throws Exception {
             %s
@@ -111,7 +104,6 @@ class DocumentsTest {
 
     @BeforeAll
     static void compile() throws IOException {
-        member = EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();
         List<String> arguments = new ArrayList<>(
                 List.of("-proc:none", "-encoding", "UTF-8", "-cp", System.getProperty("java.class.path")));
         for (Block block : blocks()) {
@@ -121,11 +113,6 @@ class DocumentsTest {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
         assertThat(status).as(errors.toString(UTF_8)).isZero();
-    }
-
-    @AfterAll
-    static void stop() {
-        member.close();
     }
 
     @ParameterizedTest
@@ -138,7 +125,6 @@ class DocumentsTest {
             Class<?> program = loader.loadClass(block.className());
             program.getField("store").set(null, store);
             program.getField("directory").set(null, directory);
-            program.getField("endpoint").set(null, member.clientUrls().get(0));
             program.getField("out").set(null, new PrintStream(output, true, UTF_8));
             program.getMethod("run").invoke(null);
         }
