@@ -3,10 +3,8 @@ package dev.quorate.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

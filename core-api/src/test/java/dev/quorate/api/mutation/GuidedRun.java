@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Run of a parser under Jazzer, which is guided by coverage. Only {@code dev/test/fuzz} puts Jazzer on the class path. It
- * gives each run a folder with the file {@code options}.
+ * Run of a parser under Jazzer, which is guided by coverage. Only {@code dev/test/fuzz} puts Jazzer on the class path.
+ * It gives each run a folder with the file {@code options}.
  */
 public final class GuidedRun {
     private static @Nullable Consumer<String> target;

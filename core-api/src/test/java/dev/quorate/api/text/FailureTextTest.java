@@ -43,7 +43,8 @@ class FailureTextTest {
         String text = FailureText.withRemedy(full);
 
         assertThat(text).startsWith("cannot write: No space left on device; the disk is full: free space");
-        assertThat(FailureText.withRemedy(new IllegalStateException(text, full))).isEqualTo(text);
+        assertThat(FailureText.withRemedy(new IllegalStateException(text, full)))
+                .isEqualTo(text);
         assertThat(FailureText.withRemedy(new IOException("other"))).isEqualTo("other");
     }
 

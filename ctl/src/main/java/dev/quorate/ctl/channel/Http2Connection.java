@@ -143,9 +143,7 @@ final class Http2Connection {
     /** The innermost cause is the most specific one, such as the reason why a certificate was refused. */
     private static String describe(Throwable e) {
         Throwable cause = e.getCause();
-        return cause != null
-                ? describe(cause)
-                : FailureText.of(e);
+        return cause != null ? describe(cause) : FailureText.of(e);
     }
 
     private void write(OutputStream out) {

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the defects of {@code dev/test/plant} still apply: the context and the removed lines of each patch must exist
- * in the sources.
+ * Checks that the defects of {@code dev/test/plant} still apply: the context and the removed lines of each patch must
+ * exist in the sources.
  */
 final class DefectsTest {
     private static final Path TOP = Path.of("..");

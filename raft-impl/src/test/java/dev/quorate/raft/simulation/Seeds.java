@@ -99,7 +99,8 @@ public final class Seeds {
         try {
             return new Outcome(false, name + simulation.run(profile, seed, events));
         } catch (RuntimeException e) {
-            String again = "  repeat: dev/test/simulate --seed " + seed + " --events " + events + " --profile " + profile;
+            String again =
+                    "  repeat: dev/test/simulate --seed " + seed + " --events " + events + " --profile " + profile;
             return new Outcome(true, name + "violated: " + e.getMessage() + System.lineSeparator() + again);
         }
     }

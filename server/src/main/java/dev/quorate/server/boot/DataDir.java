@@ -400,7 +400,8 @@ public final class DataDir implements AutoCloseable {
         try {
             MemberReplacement.resume(data);
         } catch (IOException e) {
-            throw new BootException("cannot complete the replacement of the member in " + data + ": " + FailureText.of(e), e);
+            throw new BootException(
+                    "cannot complete the replacement of the member in " + data + ": " + FailureText.of(e), e);
         }
     }
 

@@ -81,8 +81,8 @@ final class Ownership implements AutoCloseable {
         } catch (IOException e) {
             String name = owner.owner().getName();
             throw new IllegalArgumentException(
-                    "cannot create files for the user " + name + " in " + folder + " (" + FailureText.of(e) + "): run the command as "
-                            + name + ", on a file system that is writable",
+                    "cannot create files for the user " + name + " in " + folder + " (" + FailureText.of(e)
+                            + "): run the command as " + name + ", on a file system that is writable",
                     e);
         }
     }

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Short simulations of complete members. {@code dev/test/simulate --profile server} runs more seeds, and each of them twice.
+ * Short simulations of complete members. {@code dev/test/simulate --profile server} runs more seeds, and each of them
+ * twice.
  */
 final class ServerSimulationTest {
     private static final int EVENTS = 20_000;

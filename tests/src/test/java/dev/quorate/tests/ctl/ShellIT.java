@@ -3,9 +3,9 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
-import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

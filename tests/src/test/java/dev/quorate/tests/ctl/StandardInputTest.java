@@ -3,8 +3,8 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.tests.harness.Program;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Program;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

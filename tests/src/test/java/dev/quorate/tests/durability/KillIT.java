@@ -89,7 +89,8 @@ class KillIT {
             }
         } catch (AssertionError | RuntimeException | IOException e) {
             throw new AssertionError(
-                    "dev/test/crash --storage " + storage + " --seed " + seed + ", round " + round + ", files in " + work,
+                    "dev/test/crash --storage " + storage + " --seed " + seed + ", round " + round + ", files in "
+                            + work,
                     e);
         }
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);

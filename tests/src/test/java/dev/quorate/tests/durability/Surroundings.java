@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.files.DurableFiles;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.LoopbackNetwork;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.TestPrograms;
-import dev.quorate.files.DurableFiles;
 import dev.quorate.wire.etcdserverpb.MemberAddRequest;
 import dev.quorate.wire.etcdserverpb.MemberListRequest;
 import dev.quorate.wire.etcdserverpb.MemberListResponse;

@@ -3,9 +3,9 @@ package dev.quorate.tests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,6 +3,7 @@ package dev.quorate.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.datadir.Members;
 import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
@@ -12,7 +13,6 @@ import dev.quorate.tests.harness.TestPrograms;
 import dev.quorate.tests.migration.V2History.Kind;
 import dev.quorate.tests.migration.V2History.Options;
 import dev.quorate.tests.migration.V2History.Step;
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,11 +4,11 @@ package dev.quorate.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.tests.migration.V2Tree.Change;
-import dev.quorate.tests.migration.V2Tree.Node;
 import dev.quorate.migrate.live.V2Client;
 import dev.quorate.migrate.live.V2Client.Request;
 import dev.quorate.migrate.live.V2Client.Response;
+import dev.quorate.tests.migration.V2Tree.Change;
+import dev.quorate.tests.migration.V2Tree.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.schema.AuthCommand;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.datadir.FileTree;
 import dev.quorate.tests.datadir.Members;
 import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.migration.EtcdFiles.Progress;
-import dev.quorate.schema.AuthCommand;
-import dev.quorate.server.boot.BootException;
-import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

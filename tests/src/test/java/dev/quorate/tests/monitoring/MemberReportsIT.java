@@ -3,9 +3,9 @@ package dev.quorate.tests.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -3,9 +3,9 @@ package dev.quorate.tests.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -54,7 +54,8 @@ class FewDescriptorsIT {
             }
 
             assertThat(server.etcdctl("put", "a", "b").out()).isEqualTo("OK\n");
-            assertThat(server.etcdctl("defrag", "--command-timeout=60s").exitCode()).isZero();
+            assertThat(server.etcdctl("defrag", "--command-timeout=60s").exitCode())
+                    .isZero();
             assertThat(server.log())
                     .noneMatch(line -> line.contains("Too many open files"))
                     .anyMatch(line -> line.contains("metrics port has too many connections"))
@@ -67,7 +68,8 @@ class FewDescriptorsIT {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         leaked.add(socket);
         socket.setSoTimeout(30_000);
-        socket.getOutputStream().write("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        socket.getOutputStream()
+                .write("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
         assertThat(socket.getInputStream().readNBytes(8)).asString().isEqualTo("HTTP/1.1");
     }
 }

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.tests.harness.ServerCommand;
-import dev.quorate.tests.harness.TestPrograms;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallNames;
@@ -19,6 +17,8 @@ import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,10 +3,10 @@ package dev.quorate.tests.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
-import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

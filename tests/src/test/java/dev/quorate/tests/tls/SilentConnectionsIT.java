@@ -3,12 +3,12 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.tests.harness.ServerCommand;
-import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

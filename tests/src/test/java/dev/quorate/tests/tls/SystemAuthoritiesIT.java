@@ -3,14 +3,14 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.tests.harness.Program;
-import dev.quorate.tests.harness.ServerCommand;
-import dev.quorate.tests.harness.ServerProcess;
-import dev.quorate.tests.harness.TestPrograms;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.ServerProcess;
+import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

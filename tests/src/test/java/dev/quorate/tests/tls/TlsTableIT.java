@@ -3,10 +3,10 @@ package dev.quorate.tests.tls;
 
 import static dev.quorate.tests.tls.ServerPair.Line.both;
 
-import dev.quorate.tests.tls.ServerPair.Line;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.tls.ServerPair.Line;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -42,7 +42,8 @@ public final class TextSettings {
         new TreeMap<>(values).forEach((name, value) -> {
             Setting setting = declared.find(name);
             if (setting == null) {
-                throw new InvalidSettingException(name + " is not a setting of a member; see docs/operators/configuration.md");
+                throw new InvalidSettingException(
+                        name + " is not a setting of a member; see docs/operators/configuration.md");
             }
             setting.check(value, name);
         });
