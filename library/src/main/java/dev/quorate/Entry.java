@@ -11,7 +11,6 @@ import org.apiguardian.api.API;
  * A key with its value.
  *
  * @param keyBytes the key, without the prefix of the namespace
- * @param bytes the value
  * @param revision revision of the store at which the key was last written
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts calls with the options of one view of a client.
  *
- * @param session the client
  * @param token token of a caller; null for the client's own
  * @param limitNanos time limit of a call, {@link #NO_LIMIT} or {@link #DEFAULT_LIMIT}
  * @param memory account of the responses

@@ -163,7 +163,6 @@ public final class AuthState {
      * Checks that the caller may access a range of keys.
      *
      * @param caller user of the request, and the auth revision at which the user was authenticated
-     * @param range the range of keys
      * @param write true for write access, false for read access
      * @throws dev.quorate.api.error.EtcdException if authentication is enabled and the caller lacks the permission
      */

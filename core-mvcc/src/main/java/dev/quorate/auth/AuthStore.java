@@ -46,7 +46,6 @@ public final class AuthStore implements AuthCommand.Target {
     /**
      * Reads users and roles from storage.
      *
-     * @param rows the storage
      * @param tokens receives the tokens of logins
      */
     public AuthStore(StorageReader rows, SimpleTokens tokens) {
@@ -57,8 +56,6 @@ public final class AuthStore implements AuthCommand.Target {
     /**
      * Replaces users and roles by the stored ones. Invalidates all tokens, since the skipped log entries may have done
      * so.
-     *
-     * @param rows the storage
      */
     public void reload(StorageReader rows) {
         state = read(rows);
@@ -93,11 +90,7 @@ public final class AuthStore implements AuthCommand.Target {
         return state;
     }
 
-    /**
-     * Returns the tokens of logged-in users. Thread-safe.
-     *
-     * @return the tokens
-     */
+    /** Returns the tokens of logged-in users. Thread-safe. */
     public SimpleTokens tokens() {
         return tokens;
     }
@@ -173,7 +166,6 @@ public final class AuthStore implements AuthCommand.Target {
     /**
      * Creates a token for a login. The member that proposed the command has checked the password.
      *
-     * @param command the login
      * @param index index of the log entry
      * @param nowNanos the current monotonic time
      * @return the token, the same on all members

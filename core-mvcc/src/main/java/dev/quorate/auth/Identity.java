@@ -18,12 +18,6 @@ public record Identity(String user, long revision) {
     /** The member itself, or a program that embeds it. Has all permissions at any auth revision. */
     public static final Identity ROOT = new Identity("root", Long.MAX_VALUE);
 
-    /**
-     * Returns the identity in the header of a command.
-     *
-     * @param header the header
-     * @return the identity
-     */
     public static Identity of(CommandHeader header) {
         return new Identity(header.username(), header.authRevision());
     }

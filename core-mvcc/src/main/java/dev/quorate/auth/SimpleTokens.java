@@ -49,7 +49,6 @@ public final class SimpleTokens {
     /**
      * Adds the token of a login.
      *
-     * @param token the token
      * @param user name of the user
      * @param nowNanos the current monotonic time
      */

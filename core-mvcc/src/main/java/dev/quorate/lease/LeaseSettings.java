@@ -20,18 +20,12 @@ public record LeaseSettings(
      * Returns the defaults of etcd.
      *
      * @param minTtlSeconds minimum TTL, which depends on the election timeout
-     * @return the settings
      */
     public static LeaseSettings of(long minTtlSeconds) {
         return new LeaseSettings(minTtlSeconds, 300 * SECOND, 3 * SECOND, 1000);
     }
 
-    /**
-     * Returns the minimum TTL of etcd for an election timeout: 1.5 times the timeout, rounded up to seconds.
-     *
-     * @param electionTimeoutMillis the election timeout
-     * @return the minimum TTL in seconds
-     */
+    /** Returns the minimum TTL of etcd for an election timeout: 1.5 times the timeout, rounded up to seconds. */
     public static long minTtlSeconds(long electionTimeoutMillis) {
         return (3 * electionTimeoutMillis + 1999) / 2000;
     }

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Result of a lease renewal.
  *
- * @param outcome the outcome
  * @param ttlSeconds the new TTL if the lease was renewed, else 0
  */
 @API(status = API.Status.INTERNAL)

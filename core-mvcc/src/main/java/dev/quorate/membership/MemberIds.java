@@ -24,7 +24,6 @@ public final class MemberIds {
      * Calculates the id of a member of a new cluster.
      *
      * @param peerUrls the peer URLs, in any order
-     * @param token the cluster token
      * @return the id, unsigned
      */
     public static long ofMember(List<String> peerUrls, String token) {

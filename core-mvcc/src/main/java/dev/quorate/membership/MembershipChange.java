@@ -27,19 +27,10 @@ public sealed interface MembershipChange {
         }
     }
 
-    /**
-     * Promotes a learner to a voter.
-     *
-     * @param id the learner
-     */
+    /** Promotes a learner to a voter. */
     record Promote(long id) implements MembershipChange {}
 
-    /**
-     * Changes the peer URLs of a member.
-     *
-     * @param id the member
-     * @param peerUrls the new peer URLs
-     */
+    /** Changes the peer URLs of a member. */
     record Update(long id, List<String> peerUrls) implements MembershipChange {
         /** Copies the list. */
         public Update {
@@ -47,10 +38,6 @@ public sealed interface MembershipChange {
         }
     }
 
-    /**
-     * Removes a member permanently.
-     *
-     * @param id the member
-     */
+    /** Removes a member permanently. */
     record Remove(long id) implements MembershipChange {}
 }

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Version of a server or a cluster. A suffix such as {@code -rc.1} is ignored.
  *
- * @param major major version
- * @param minor minor version
  * @param patch patch version; 0 for a cluster
  */
 @API(status = API.Status.INTERNAL)

@@ -30,7 +30,6 @@ public final class StartedQuorum {
      * Returns whether a voter may be removed.
      *
      * @param voters the current voters
-     * @param id the member to remove
      * @return true if it may be removed; never for the last voter
      */
     public static boolean mayRemove(List<Member> voters, long id) {

@@ -9,9 +9,6 @@ import java.util.zip.CRC32C;
  *
  * <p>A CRC is a polynomial over GF(2) modulo the generator, with the coefficient of x^0 in the highest bit. The CRC of
  * A followed by B is crc(A) * x^(8 * length(B)) + crc(B).
- *
- * @param crc the CRC of the bytes
- * @param shift x^(8 * length)
  */
 record Digest(int crc, int shift) {
     private static final int GENERATOR = 0x82F63B78;

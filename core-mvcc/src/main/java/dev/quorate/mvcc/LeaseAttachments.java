@@ -46,7 +46,6 @@ public interface LeaseAttachments {
     /**
      * Returns the lease of a key.
      *
-     * @param key the key
      * @return the lease, or 0 if there is none
      */
     long leaseOf(Bytes key);
@@ -64,7 +63,6 @@ public interface LeaseAttachments {
      * Detaches a key from its lease.
      *
      * @param id the lease, as returned by {@link #leaseOf}
-     * @param key the key
      */
     void detach(long id, Bytes key);
 

@@ -16,7 +16,6 @@ import org.apiguardian.api.API;
  * Estimates the memory that the response to a change needs even if its records are deferred, so that the change can be
  * refused before it is proposed.
  *
- * @param store the store
  * @param readsRecords whether to read previous values; otherwise each counts as the largest record of the store
  */
 @API(status = API.Status.INTERNAL)

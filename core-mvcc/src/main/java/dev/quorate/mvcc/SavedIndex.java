@@ -64,7 +64,6 @@ public final class SavedIndex {
     /**
      * The content of the file.
      *
-     * @param id its id
      * @param revision its last revision
      * @param generation {@link PublishedView#generation} at the time of the copy
      * @param cost {@link MvccStore#addedCost} at that time
@@ -80,7 +79,6 @@ public final class SavedIndex {
         store = new MvccStore(engine, leases, load());
     }
 
-    /** Returns the store. */
     public MvccStore store() {
         return store;
     }

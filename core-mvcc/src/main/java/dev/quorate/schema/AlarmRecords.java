@@ -19,7 +19,6 @@ public final class AlarmRecords {
     /**
      * Encodes an alarm.
      *
-     * @param alarm the alarm
      * @return the message; empty for type {@code NONE} and member 0, which cannot be stored
      */
     public static Bytes encode(AlarmMember alarm) {
@@ -31,8 +30,6 @@ public final class AlarmRecords {
     /**
      * Decodes an alarm.
      *
-     * @param bytes the message
-     * @return the alarm
      * @throws dev.quorate.api.bytes.MalformedProtoException if the message is malformed
      */
     public static AlarmMember decode(Bytes bytes) {

@@ -103,7 +103,6 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
     /**
      * Adds a user.
      *
-     * @param name the name
      * @param password the plain password, sent by members before etcd 3.5; otherwise empty
      * @param options an encoded {@code authpb.UserAddOptions}; null if the request has none
      * @param hashedPassword the bcrypt hash in Base64
@@ -136,11 +135,7 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
         }
     }
 
-    /**
-     * Deletes a user.
-     *
-     * @param name the user
-     */
+    /** Deletes a user. */
     record UserDelete(Bytes name) implements AuthCommand {
         @Override
         public CommandKind kind() {
@@ -161,7 +156,6 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
     /**
      * Changes a password.
      *
-     * @param name the user
      * @param password the plain password, sent by members before etcd 3.5; otherwise empty
      * @param hashedPassword the bcrypt hash in Base64
      */
@@ -188,12 +182,7 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
         }
     }
 
-    /**
-     * Grants a role to a user.
-     *
-     * @param user the user
-     * @param role the role
-     */
+    /** Grants a role to a user. */
     record UserGrantRole(Bytes user, Bytes role) implements AuthCommand {
         @Override
         public CommandKind kind() {
@@ -211,12 +200,7 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
         }
     }
 
-    /**
-     * Revokes a role from a user.
-     *
-     * @param user the user
-     * @param role the role
-     */
+    /** Revokes a role from a user. */
     record UserRevokeRole(Bytes user, Bytes role) implements AuthCommand {
         @Override
         public CommandKind kind() {
@@ -234,11 +218,7 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
         }
     }
 
-    /**
-     * Adds a role.
-     *
-     * @param name the name
-     */
+    /** Adds a role. */
     record RoleAdd(Bytes name) implements AuthCommand {
         @Override
         public CommandKind kind() {
@@ -256,11 +236,7 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
         }
     }
 
-    /**
-     * Deletes a role.
-     *
-     * @param name the role
-     */
+    /** Deletes a role. */
     record RoleDelete(Bytes name) implements AuthCommand {
         @Override
         public CommandKind kind() {
@@ -281,7 +257,6 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
     /**
      * Grants a permission to a role.
      *
-     * @param role the role
      * @param permission the permission; null if the request has none
      */
     record RoleGrantPermission(Bytes role, @Nullable Permission permission) implements AuthCommand {
@@ -308,7 +283,6 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
     /**
      * Revokes a permission from a role.
      *
-     * @param role the role
      * @param key first key of the range
      * @param end end of the range, exactly as it was granted
      */
@@ -334,7 +308,6 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
      * roles.
      *
      * @param field number of its field in {@code InternalRaftRequest}
-     * @param message the message in that field
      */
     record Query(int field, Bytes message) implements AuthCommand {
         @Override

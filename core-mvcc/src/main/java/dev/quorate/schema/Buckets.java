@@ -86,7 +86,6 @@ public final class Buckets {
     /**
      * Encodes a number as eight bytes, the format of {@link #CONSISTENT_INDEX}, {@link #TERM} and lease ids.
      *
-     * @param value the number
      * @return big-endian bytes
      */
     public static Bytes longBytes(long value) {
@@ -101,7 +100,6 @@ public final class Buckets {
      * Decodes a number that {@link #longBytes} encoded.
      *
      * @param bytes eight bytes
-     * @return the number
      * @throws IllegalArgumentException if the length is not eight
      */
     public static long longValue(Bytes bytes) {

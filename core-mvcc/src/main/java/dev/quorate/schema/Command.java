@@ -29,8 +29,6 @@ import org.apiguardian.api.API;
 /**
  * Replicated command: the content of a normal log entry. One variant per field of
  * {@code etcdserverpb.InternalRaftRequest}.
- *
- * @param <R> type of the response
  */
 @API(status = API.Status.INTERNAL)
 public sealed interface Command<R>
@@ -60,11 +58,7 @@ public sealed interface Command<R>
         APPLIED
     }
 
-    /**
-     * Returns the kind of this command.
-     *
-     * @return the kind
-     */
+    /** Returns the kind of this command. */
     CommandKind kind();
 
     /**
@@ -86,18 +80,12 @@ public sealed interface Command<R>
     /**
      * Calls the method of the target for this command.
      *
-     * @param target applies the command
      * @param context header of the request, and the write batch
-     * @return the response
      * @throws dev.quorate.api.error.EtcdException if the command fails; it has changed nothing then
      */
     R applyTo(CommandTarget target, CommandContext context);
 
-    /**
-     * Reads a range at the revision of the entry. Only old versions of etcd replicate reads.
-     *
-     * @param request the range
-     */
+    /** Reads a range at the revision of the entry. Only old versions of etcd replicate reads. */
     record Range(RangeRequest request) implements Command<RangeResponse>, OnKeys {
         @Override
         public CommandKind kind() {
@@ -137,11 +125,7 @@ public sealed interface Command<R>
         }
     }
 
-    /**
-     * Deletes a range.
-     *
-     * @param request the range
-     */
+    /** Deletes a range. */
     record DeleteRange(DeleteRangeRequest request) implements Command<DeleteRangeResponse>, OnKeys {
         @Override
         public CommandKind kind() {
@@ -159,11 +143,7 @@ public sealed interface Command<R>
         }
     }
 
-    /**
-     * Executes a transaction.
-     *
-     * @param request the transaction
-     */
+    /** Executes a transaction. */
     record Txn(TxnRequest request) implements Command<TxnResponse>, OnKeys {
         @Override
         public CommandKind kind() {
@@ -225,11 +205,7 @@ public sealed interface Command<R>
         }
     }
 
-    /**
-     * Revokes a lease and deletes its keys.
-     *
-     * @param id the lease id
-     */
+    /** Revokes a lease and deletes its keys. */
     record LeaseRevoke(long id) implements Command<LeaseRevokeResponse> {
         @Override
         public CommandKind kind() {
@@ -279,12 +255,7 @@ public sealed interface Command<R>
         }
     }
 
-    /**
-     * Remaining TTL of a lease.
-     *
-     * @param leaseId the lease id
-     * @param remainingTtlSeconds the remaining TTL in seconds
-     */
+    /** Remaining TTL of a lease. */
     record Checkpoint(long leaseId, long remainingTtlSeconds) {}
 
     /**
@@ -312,7 +283,6 @@ public sealed interface Command<R>
     /**
      * Logs a user in.
      *
-     * @param name name of the user
      * @param password the plain password, sent by members before etcd 3.5; otherwise empty
      * @param simpleToken random part of the token, so that all members create the same one
      */
@@ -366,7 +336,6 @@ public sealed interface Command<R>
      * Sets name and client URLs of a member.
      *
      * @param memberId the member id, unsigned
-     * @param name its name
      * @param clientUrls its advertised client URLs
      */
     record ClusterMemberAttrSet(long memberId, String name, List<String> clientUrls) implements Command<NoResponse> {
@@ -402,7 +371,6 @@ public sealed interface Command<R>
      * Enables or cancels a downgrade of the cluster.
      *
      * @param enabled true to enable, false to cancel
-     * @param version the target version
      */
     record DowngradeInfoSet(boolean enabled, String version) implements Command<NoResponse> {
         @Override
@@ -426,7 +394,6 @@ public sealed interface Command<R>
      * Command of a later version, not decoded.
      *
      * @param field number of its field in {@code InternalRaftRequest}; 0 if the entry contains no command
-     * @param message the message in that field
      */
     record Unknown(int field, Bytes message) implements Command<NoResponse> {
         /** Omits the content, which must not be logged. */

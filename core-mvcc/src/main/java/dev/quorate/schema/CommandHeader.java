@@ -12,12 +12,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record CommandHeader(long id, String username, long authRevision) {
-    /**
-     * Creates the header of a request without authentication.
-     *
-     * @param id request id
-     * @return the header
-     */
+    /** Creates the header of a request without authentication. */
     public static CommandHeader of(long id) {
         return new CommandHeader(id, "", 0);
     }

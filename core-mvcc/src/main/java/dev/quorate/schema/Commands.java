@@ -30,19 +30,12 @@ public final class Commands {
 
     private Commands() {}
 
-    /**
-     * Decoded entry.
-     *
-     * @param header the header
-     * @param command the command
-     */
+    /** Decoded entry. */
     public record Decoded(CommandHeader header, Command<?> command) {}
 
     /**
      * Encodes a command.
      *
-     * @param header the header
-     * @param command the command
      * @return the data of an entry
      */
     public static Bytes encode(CommandHeader header, Command<?> command) {
@@ -83,7 +76,6 @@ public final class Commands {
      * Decodes only the header. The apply thread finds the pending proposal of an entry by it, without decoding the
      * command.
      *
-     * @param data the data of an entry
      * @return the header; request id 0 if there is none
      * @throws dev.quorate.api.bytes.MalformedProtoException if the data is malformed
      */

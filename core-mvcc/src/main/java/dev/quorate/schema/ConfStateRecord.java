@@ -31,7 +31,6 @@ public record ConfStateRecord(
      *
      * @param voters ids of the voters
      * @param learners ids of the learners
-     * @return the record
      */
     public static ConfStateRecord of(List<Long> voters, List<Long> learners) {
         return new ConfStateRecord(voters, learners, List.of(), List.of(), false);

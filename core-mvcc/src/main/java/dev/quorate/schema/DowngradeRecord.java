@@ -14,7 +14,6 @@ public final class DowngradeRecord {
     /**
      * Encodes a downgrade.
      *
-     * @param downgrade the downgrade
      * @return the JSON
      */
     public static Bytes encode(DowngradeInfo downgrade) {
@@ -27,8 +26,6 @@ public final class DowngradeRecord {
     /**
      * Decodes a downgrade.
      *
-     * @param json the JSON
-     * @return the downgrade
      * @throws IllegalArgumentException if the JSON is malformed
      */
     public static DowngradeInfo decode(Bytes json) {

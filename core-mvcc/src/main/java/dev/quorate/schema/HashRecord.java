@@ -17,12 +17,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record HashRecord(long revision, int hash, long compactRevision, long hashRevision) {
-    /**
-     * Returns the hash in a response.
-     *
-     * @param response the response
-     * @return its hash
-     */
     public static HashRecord of(HashKvResponse response) {
         return new HashRecord(
                 response.header().revision(), response.hash(), response.compactRevision(), response.hashRevision());
@@ -41,7 +35,6 @@ public record HashRecord(long revision, int hash, long compactRevision, long has
     /**
      * Decodes the request for a hash.
      *
-     * @param json the JSON
      * @return the revision up to which to hash; 0 for the current revision
      * @throws IllegalArgumentException if the JSON is malformed
      */
@@ -61,7 +54,6 @@ public record HashRecord(long revision, int hash, long compactRevision, long has
     /**
      * Decodes a record.
      *
-     * @param json the JSON
      * @return the record; 0 for absent fields
      * @throws IllegalArgumentException if the JSON is malformed
      */

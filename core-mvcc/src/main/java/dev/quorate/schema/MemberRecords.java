@@ -49,7 +49,6 @@ public final class MemberRecords {
     /**
      * Decodes a key.
      *
-     * @param key the key
      * @return the member id, unsigned
      * @throws IllegalArgumentException if the key is not a hexadecimal number
      */
@@ -60,7 +59,6 @@ public final class MemberRecords {
     /**
      * Encodes a member.
      *
-     * @param member the member
      * @return the JSON
      */
     public static Bytes encode(Member member) {
@@ -111,8 +109,6 @@ public final class MemberRecords {
     /**
      * Decodes a member.
      *
-     * @param json the JSON
-     * @return the member
      * @throws IllegalArgumentException if the JSON is malformed
      */
     public static Member decode(Bytes json) {
@@ -122,7 +118,6 @@ public final class MemberRecords {
     /**
      * Decodes the member list in a response of another member.
      *
-     * @param json the JSON
      * @return the members, in the same order
      * @throws IllegalArgumentException if the JSON is malformed
      */
@@ -134,7 +129,6 @@ public final class MemberRecords {
      * Encodes the context of a change that adds or promotes a member. The context of an update is the member alone
      * ({@link #encode}).
      *
-     * @param context the context
      * @return the JSON
      */
     public static Bytes encodeContext(Context context) {
@@ -144,7 +138,6 @@ public final class MemberRecords {
     /**
      * Decodes the context of a configuration change.
      *
-     * @param json the JSON
      * @return the context; {@code promote} is false if the field is absent
      * @throws IllegalArgumentException if the JSON is malformed
      */
@@ -173,7 +166,6 @@ public final class MemberRecords {
     /**
      * Encodes the member list for a response to another member.
      *
-     * @param members the members
      * @return the JSON, with the trailing newline that etcd sends
      */
     public static Bytes encodeAll(Collection<Member> members) {

@@ -35,8 +35,6 @@ public final class RevisionKeys {
     /**
      * Encodes a revision.
      *
-     * @param main main revision
-     * @param sub sub revision
      * @return the key
      */
     public static Bytes of(long main, long sub) {
@@ -48,8 +46,6 @@ public final class RevisionKeys {
     /**
      * Encodes the revision of a tombstone.
      *
-     * @param main main revision
-     * @param sub sub revision
      * @return the key
      */
     public static Bytes ofTombstone(long main, long sub) {
@@ -62,7 +58,6 @@ public final class RevisionKeys {
     /**
      * Writes a key of {@value #LENGTH} bytes into an array.
      *
-     * @param into the array
      * @param offset offset of the first byte
      * @param main main revision
      * @param sub sub revision
@@ -76,8 +71,6 @@ public final class RevisionKeys {
     /**
      * Returns the main revision of a key.
      *
-     * @param key the key
-     * @return its main revision
      * @throws IllegalArgumentException if the length is neither {@value #LENGTH} nor {@value #TOMBSTONE_LENGTH}
      */
     public static long main(Bytes key) {
@@ -88,8 +81,6 @@ public final class RevisionKeys {
     /**
      * Returns the sub revision of a key.
      *
-     * @param key the key
-     * @return its sub revision
      * @throws IllegalArgumentException if the length is neither {@value #LENGTH} nor {@value #TOMBSTONE_LENGTH}
      */
     public static long sub(Bytes key) {
@@ -97,12 +88,7 @@ public final class RevisionKeys {
         return (long) LONG.get(key.sharedArray(), key.sharedOffset() + SUB);
     }
 
-    /**
-     * Returns whether a key belongs to a tombstone.
-     *
-     * @param key the key
-     * @return true for a tombstone
-     */
+    /** Returns whether a key belongs to a tombstone. */
     public static boolean isTombstone(Bytes key) {
         return key.length() == TOMBSTONE_LENGTH && key.at(LENGTH) == TOMBSTONE;
     }

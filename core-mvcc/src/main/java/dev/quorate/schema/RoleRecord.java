@@ -23,11 +23,7 @@ public record RoleRecord(Bytes name, List<Permission> permissions) {
         permissions = List.copyOf(permissions);
     }
 
-    /**
-     * Encodes the record.
-     *
-     * @return the message
-     */
+    /** Encodes the record. */
     public Bytes encode() {
         ProtoWriter writer = new ProtoWriter(128).bytes(1, name);
         permissions.forEach(permission -> AuthMessages.write(writer, 2, permission));
@@ -37,8 +33,6 @@ public record RoleRecord(Bytes name, List<Permission> permissions) {
     /**
      * Decodes a record.
      *
-     * @param bytes the message
-     * @return the record
      * @throws dev.quorate.api.bytes.MalformedProtoException if the message is malformed
      */
     public static RoleRecord decode(Bytes bytes) {

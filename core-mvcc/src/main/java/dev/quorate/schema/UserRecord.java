@@ -32,7 +32,6 @@ public record UserRecord(
      * Returns a copy of this user with other roles.
      *
      * @param granted names of the roles
-     * @return the user
      */
     public UserRecord withRoles(List<Bytes> granted) {
         return new UserRecord(name, password, granted, options);
@@ -42,7 +41,6 @@ public record UserRecord(
      * Returns whether the user can log in with a certificate only.
      *
      * @param options an encoded {@code authpb.UserAddOptions}, or null
-     * @return the option {@code no_password}
      */
     public static boolean hasNoPassword(@Nullable Bytes options) {
         boolean none = false;
@@ -59,11 +57,7 @@ public record UserRecord(
         return none;
     }
 
-    /**
-     * Encodes the record.
-     *
-     * @return the message
-     */
+    /** Encodes the record. */
     public Bytes encode() {
         ProtoWriter writer = new ProtoWriter(128).bytes(1, name).bytes(2, password);
         roles.forEach(role -> writer.bytesAlways(3, role));
@@ -76,8 +70,6 @@ public record UserRecord(
     /**
      * Decodes a record.
      *
-     * @param bytes the message
-     * @return the record
      * @throws dev.quorate.api.bytes.MalformedProtoException if the message is malformed
      */
     public static UserRecord decode(Bytes bytes) {

@@ -10,7 +10,6 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code api/version/version.go}.
  *
- * @param server server version of the member
  * @param cluster cluster version; {@code not_decided} until it is set
  * @param storage version of the storage schema; {@code unknown} until it is set
  */
@@ -32,7 +31,6 @@ public record VersionsRecord(String server, String cluster, String storage) {
     /**
      * Decodes versions.
      *
-     * @param json the JSON
      * @return the versions; empty for absent fields
      * @throws IllegalArgumentException if the JSON is malformed
      */

@@ -33,11 +33,6 @@ public final class TxnChecks {
         this.opsMax = opsMax;
     }
 
-    /**
-     * Checks a range request.
-     *
-     * @param request the request
-     */
     public void check(RangeRequest request) {
         checkKey(request.range().key());
         if (request.sortOrder() == SortOrder.UNRECOGNIZED || request.sortTarget() == SortTarget.UNRECOGNIZED) {
@@ -45,11 +40,7 @@ public final class TxnChecks {
         }
     }
 
-    /**
-     * Checks a range request that is answered by a stream.
-     *
-     * @param request the request
-     */
+    /** Checks a range request that is answered by a stream. */
     public void checkStream(RangeRequest request) {
         check(request);
         boolean defaultOrder = request.sortOrder() == SortOrder.NONE
@@ -65,11 +56,6 @@ public final class TxnChecks {
         }
     }
 
-    /**
-     * Checks a put.
-     *
-     * @param request the request
-     */
     public void check(PutRequest request) {
         checkKey(request.key());
         if (request.ignoreValue() && !request.value().isEmpty()) {
@@ -80,20 +66,11 @@ public final class TxnChecks {
         }
     }
 
-    /**
-     * Checks a delete request.
-     *
-     * @param request the request
-     */
     public void check(DeleteRangeRequest request) {
         checkKey(request.range().key());
     }
 
-    /**
-     * Checks a transaction, including nested ones.
-     *
-     * @param request the request
-     */
+    /** Checks a transaction, including nested ones. */
     public void check(TxnRequest request) {
         check(request, opsMax);
         Branch.of(request.success());

@@ -33,9 +33,6 @@ public final class TxnExecutor {
     /**
      * Returns whether a transaction can be executed without a proposal, because all operations of both branches are
      * ranges. A transaction with nested ones is never read-only.
-     *
-     * @param request the request
-     * @return true if it is read-only
      */
     public static boolean isReadOnly(TxnRequest request) {
         return all(request, op -> op instanceof RangeRequest);
@@ -45,7 +42,6 @@ public final class TxnExecutor {
      * Returns whether a transaction can be executed on the local state of a member: it is read-only and all ranges are
      * serializable.
      *
-     * @param request the request
      * @return true if it is serializable, also for a transaction without operations
      */
     public static boolean isSerializable(TxnRequest request) {
@@ -61,9 +57,7 @@ public final class TxnExecutor {
      * Executes a read-only transaction.
      *
      * @param view the state to read
-     * @param request the request
      * @param memory counts the response
-     * @return the response
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
      */
     public static TxnResponse read(ReadView view, TxnRequest request, ResponseMemory memory) {
@@ -80,7 +74,6 @@ public final class TxnExecutor {
      * @param writer the writer of the store
      * @param request the request, checked by {@link TxnChecks}
      * @param memory counts the response; has no effect on the changes
-     * @return the response
      * @throws dev.quorate.api.error.EtcdException {@code FUTURE_REV}, {@code COMPACTED}, {@code LEASE_NOT_FOUND} or
      *     {@code KEY_NOT_FOUND}
      */

@@ -27,9 +27,7 @@ final class EventBatches {
     /**
      * The events of one response.
      *
-     * @param events the events
      * @param bytes their size in the encoded response
-     * @param firstRevision revision of the first event
      * @param revisions number of revisions that have events
      * @param holders number of places in queues that refer to the batch
      */

@@ -83,8 +83,6 @@ public final class HubStream implements WatchStream {
     /**
      * Sends the response to a create request that was refused before it reached the hub: watch id -1, created and
      * canceled.
-     *
-     * @param cancelReason the reason
      */
     public void reject(String cancelReason) {
         operations.reject(this, cancelReason);

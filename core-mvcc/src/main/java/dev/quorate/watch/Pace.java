@@ -38,7 +38,6 @@ final class Pace {
     /**
      * Returns the time until the next round may start; 0 during a round.
      *
-     * @param pending number of pending responses
      * @param urgent whether the queue is short of room, so that the round starts at once
      */
     long pauseNanos(long nowNanos, int pending, boolean urgent) {

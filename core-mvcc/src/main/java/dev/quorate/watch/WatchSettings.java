@@ -29,7 +29,6 @@ public record WatchSettings(
      *
      * @param requestBytesMax request size limit of the server
      * @param progressNanos interval of progress notifications
-     * @return the settings
      */
     public static WatchSettings of(long requestBytesMax, long progressNanos) {
         return new WatchSettings(2 << 20, requestBytesMax + (512 << 10), 1000, 16, 8192, 1 << 20, progressNanos);

@@ -33,7 +33,6 @@ public final class Programs {
      * Returns a program.
      *
      * @param name {@code quoratectl}, {@code etcdctl} or {@code etcdutl}
-     * @return the program
      */
     public static Program named(String name) {
         Program program = new Program(root(name));

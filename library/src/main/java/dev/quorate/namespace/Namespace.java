@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * Prefix of all keys that clients see. Adds it to requests and removes it from responses.
  *
  * <p>Source: etcd v3.7.1, {@code client/v3/namespace}.
- *
- * @param prefix the prefix
  */
 @API(status = API.Status.INTERNAL)
 public record Namespace(Bytes prefix) {

@@ -15,7 +15,6 @@ import java.util.function.UnaryOperator;
  * Elections of a namespace.
  *
  * @param all the elections of the cluster
- * @param namespace the namespace
  */
 record NamespacedElections(Elections all, Namespace namespace) implements Elections {
     @Override

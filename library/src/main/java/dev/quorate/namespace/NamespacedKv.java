@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Keys of a namespace.
  *
  * @param kv all keys
- * @param namespace the namespace
  * @param streams whether range streams are in the namespace too
  */
 record NamespacedKv(Kv kv, Namespace namespace, boolean streams) implements Kv {

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
  * Leases, with only those of their keys that are in a namespace.
  *
  * @param all the leases of the cluster
- * @param namespace the namespace
  */
 record NamespacedLeases(Leases all, Namespace namespace) implements Leases {
     @Override

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * Locks of a namespace.
  *
  * @param all the locks of the cluster
- * @param namespace the namespace
  */
 record NamespacedLocks(Locks all, Namespace namespace) implements Locks {
     @Override

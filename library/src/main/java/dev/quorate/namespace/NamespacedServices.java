@@ -14,12 +14,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
 
-/**
- * Keys, watches, leases, locks and elections of a namespace. The other services concern the whole cluster.
- *
- * @param all the services of the cluster
- * @param namespace the namespace
- */
+/** Keys, watches, leases, locks and elections of a namespace. The other services concern the whole cluster. */
 record NamespacedServices(Services all, Namespace namespace) implements Services {
     @Override
     public Services as(Caller caller) {

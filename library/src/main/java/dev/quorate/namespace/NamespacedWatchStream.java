@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * Watchers of a namespace.
  *
  * @param all a stream for all keys
- * @param namespace the namespace
  */
 record NamespacedWatchStream(WatchStream all, Namespace namespace) implements WatchStream {
     @Override

@@ -9,22 +9,15 @@ import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.platform.FaultHandler;
 import org.apiguardian.api.API;
 
-/**
- * Services that are built on keys, watches and leases.
- *
- * @param locks the lock service
- * @param elections the election service
- */
+/** Services that are built on keys, watches and leases. */
 @API(status = API.Status.INTERNAL)
 public record Recipes(Locks locks, Elections elections) {
     /**
      * Creates the services. They are thread-safe and hold no resources.
      *
      * @param kv key service
-     * @param watches watch service
      * @param leases lease service; grants a lease for requests without one
      * @param faults receives exceptions from election observers
-     * @return the services
      */
     public static Recipes of(Kv kv, Watches watches, Leases leases, FaultHandler faults) {
         KeyQueue queue = new KeyQueue(kv, watches, leases);

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Options of a client that concern its store.
  *
  * @param user user to log in as; empty for none
- * @param password password of the user
  * @param tls certificates
  * @param timeLimit limit of a call
  * @param scheduler clock and timer of the client
@@ -63,7 +62,6 @@ public record StoreOptions(
     /**
      * Certificates of a client. Each kind has at most one source.
      *
-     * @param keys certificates of the client
      * @param trust checks the certificates of servers
      * @param certificateFile PEM file with the certificate of the client
      * @param keyFile PEM file with its key

@@ -54,12 +54,7 @@ public final class Migration {
         return new Migration(dataDir, clock);
     }
 
-    /**
-     * Sets the directory of the log, if it is outside the data directory. The new log is inside.
-     *
-     * @param folder the directory
-     * @return this
-     */
+    /** Sets the directory of the log, if it is outside the data directory. The new log is inside. */
     public Migration walDir(Path folder) {
         log = folder;
         return this;
@@ -69,7 +64,6 @@ public final class Migration {
      * Sets another data directory for the new data. The source directory is then not renamed.
      *
      * @param dataDir the directory; must not contain a member
-     * @return this
      */
     public Migration target(Path dataDir) {
         target = dataDir;
@@ -80,7 +74,6 @@ public final class Migration {
      * Replaces the conversion of nodes to keys.
      *
      * @param other the transformer; keys with a TTL get no lease then
-     * @return this
      */
     public Migration transformer(Transformer other) {
         transformer = other;
@@ -91,19 +84,13 @@ public final class Migration {
      * Selects the storage engine.
      *
      * @param engine name of the engine
-     * @return this
      */
     public Migration storage(String engine) {
         storage = engine;
         return this;
     }
 
-    /**
-     * Sets the treatment of nodes with a TTL.
-     *
-     * @param mode the treatment
-     * @return this
-     */
+    /** Sets the treatment of nodes with a TTL. */
     public Migration ttl(TtlMode mode) {
         ttl = mode;
         return this;
@@ -113,7 +100,6 @@ public final class Migration {
      * Selects the keys to migrate.
      *
      * @param keyPrefix their prefix, with the leading slash; empty for all keys
-     * @return this
      */
     public Migration prefix(Bytes keyPrefix) {
         prefix = keyPrefix;
@@ -124,7 +110,6 @@ public final class Migration {
      * Sets whether users and roles are migrated.
      *
      * @param withAuth whether to migrate them
-     * @return this
      */
     public Migration auth(boolean withAuth) {
         auth = withAuth;
@@ -141,7 +126,6 @@ public final class Migration {
      * Reads the member and writes the new data.
      *
      * @param progress receives the number of migrated keys periodically
-     * @return the result
      * @throws dev.quorate.migrate.member.DamagedDataException if the data is incomplete
      * @throws IllegalArgumentException if there is no member, if it runs, if its version has no v2 data, or if v2 data
      *     would replace v3 data

@@ -51,17 +51,11 @@ public record MigrationReport(long keys, long index, List<Omitted> omitted, bool
     /**
      * Omitted data.
      *
-     * @param reason the reason
      * @param name path of the node, or name of the user or role
      */
     public record Omitted(Reason reason, String name) {}
 
-    /**
-     * Counts omitted data.
-     *
-     * @param reason the reason
-     * @return the number
-     */
+    /** Counts omitted data. */
     public long count(Reason reason) {
         return omitted.stream().filter(each -> each.reason() == reason).count();
     }

@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 /**
  * Members from DNS: the SRV records {@code _etcd-server-ssl._tcp} and {@code _etcd-server._tcp} of a domain.
  *
- * @param domain the domain
  * @param service suffix of the service name; empty for none
- * @param name name of this member
  */
 record ServerRecords(String domain, String service, String name) {
     private static final Logger LOG = Logs.of(ServerRecords.class);

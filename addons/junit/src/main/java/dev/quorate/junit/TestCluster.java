@@ -216,7 +216,6 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Waits until the majority has a leader, and each of its members serves clients and has all earlier writes.
      *
-     * @return the leader
      * @throws IllegalStateException at once if too many members are stopped or isolated
      */
     public synchronized TestMember awaitLeader() {
@@ -354,11 +353,7 @@ public final class TestCluster implements AutoCloseable {
         Calls.ensure("the end of the lease", () -> services.leases().revoke(leaseId), EtcdError.LEASE_NOT_FOUND);
     }
 
-    /**
-     * Discards the history before the current revision. A watch that still needs it fails, and a view lists again.
-     *
-     * @return the current revision
-     */
+    /** Discards the history before the current revision. A watch that still needs it fails, and a view lists again. */
     public synchronized long compact() {
         long revision = range(RangeRequest.of(KeyRange.FROM_KEY)).header().revision();
         Calls.ensure(

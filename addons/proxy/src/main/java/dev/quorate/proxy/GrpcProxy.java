@@ -40,7 +40,6 @@ public final class GrpcProxy implements AutoCloseable {
     /**
      * Starts a proxy. It accepts clients also while no member can be reached.
      *
-     * @param settings settings of the proxy
      * @param metrics registry for its metrics
      * @param faults ends the process after a failure that it must not survive
      * @return the running proxy

@@ -28,7 +28,6 @@ public final class MemberTls {
      * @param keyFile its private key
      * @param caFile authorities of the members; empty for those of the platform
      * @param verified whether certificates of members are verified
-     * @return the certificates
      * @throws IOException if a file is missing or malformed, or if the certificate has a common name
      */
     public static Tls.Credentials load(

@@ -14,7 +14,6 @@ import org.apiguardian.api.API;
  * @param endpoints endpoints of the members, at least one
  * @param syncInterval time between updates of the endpoints from the member list; zero for never
  * @param connections connections to the members
- * @param services options of the services
  * @param listener the port for clients
  * @param metricsUrls URLs of additional ports for metrics and health checks
  */

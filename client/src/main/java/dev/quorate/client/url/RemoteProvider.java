@@ -17,7 +17,6 @@ import org.apiguardian.api.API;
 /** Creates the client of a list of endpoints. */
 @API(status = API.Status.INTERNAL)
 public final class RemoteProvider implements StoreProvider {
-    /** Creates the provider. */
     public RemoteProvider() {}
 
     @Override

@@ -36,7 +36,6 @@ public final class Bytes implements Comparable<Bytes> {
      * Wraps an array without copying it.
      *
      * @param array the bytes; the caller must not modify the array afterwards
-     * @return the value
      */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
@@ -47,8 +46,6 @@ public final class Bytes implements Comparable<Bytes> {
      *
      * @param array the array; the caller must not modify the part afterwards
      * @param offset index of the first byte
-     * @param length number of bytes
-     * @return the value
      * @throws IndexOutOfBoundsException if the part is not within the array
      */
     public static Bytes wrap(byte[] array, int offset, int length) {
@@ -59,9 +56,7 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Copies a part of an array.
      *
-     * @param array the array
      * @param offset index of the first byte
-     * @param length number of bytes
      * @return a value with its own array
      * @throws IndexOutOfBoundsException if the part is not within the array
      */
@@ -73,7 +68,6 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Copies an array.
      *
-     * @param array the bytes
      * @return a value with its own array
      */
     public static Bytes copyOf(byte[] array) {
@@ -83,7 +77,6 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Encodes a string in UTF-8.
      *
-     * @param text the string
      * @return the encoded bytes
      */
     public static Bytes utf8(String text) {
@@ -112,7 +105,6 @@ public final class Bytes implements Comparable<Bytes> {
      * Returns one byte.
      *
      * @param index from 0, inclusive, to {@link #length()}, exclusive
-     * @return the byte
      * @throws IndexOutOfBoundsException if the index is out of bounds
      */
     public byte at(int index) {
@@ -125,7 +117,6 @@ public final class Bytes implements Comparable<Bytes> {
      *
      * @param from index of the first byte, inclusive
      * @param to index of the end, exclusive
-     * @return the part
      * @throws IndexOutOfBoundsException if the part is not within this value
      */
     public Bytes slice(int from, int to) {
@@ -148,7 +139,6 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Returns whether the bytes start with a prefix.
      *
-     * @param prefix the prefix
      * @return true if they do, and for an empty prefix
      */
     public boolean startsWith(Bytes prefix) {
@@ -162,11 +152,7 @@ public final class Bytes implements Comparable<Bytes> {
                         prefix.offset + prefix.length);
     }
 
-    /**
-     * Copies the bytes to a new array.
-     *
-     * @return the array
-     */
+    /** Copies the bytes to a new array. */
     public byte[] toArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
@@ -174,7 +160,6 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Copies all bytes into an array.
      *
-     * @param target the array
      * @param at index in the array at which the copy starts
      */
     public void copyTo(byte[] target, int at) {
@@ -184,7 +169,6 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Writes all bytes to a stream.
      *
-     * @param out the stream
      * @throws IOException if the stream throws it
      */
     public void writeTo(OutputStream out) throws IOException {
@@ -218,11 +202,7 @@ public final class Bytes implements Comparable<Bytes> {
         return length == array.length ? this : wrap(toArray());
     }
 
-    /**
-     * Decodes the bytes as UTF-8. Malformed input is replaced by the replacement character.
-     *
-     * @return the string
-     */
+    /** Decodes the bytes as UTF-8. Malformed input is replaced by the replacement character. */
     public String toUtf8() {
         return new String(array, offset, length, StandardCharsets.UTF_8);
     }

@@ -26,42 +26,22 @@ public final class ProtoShape {
         this.encodings = encodings;
     }
 
-    /**
-     * Returns a shape with length-delimited fields: bytes, strings and messages.
-     *
-     * @param fields field numbers
-     * @return the shape
-     */
+    /** Returns a shape with length-delimited fields: bytes, strings and messages. */
     public static ProtoShape ofBytes(int... fields) {
         return new ProtoShape(new byte[0]).with(BYTES, fields);
     }
 
-    /**
-     * Returns a shape with varint fields: integers, enums and booleans.
-     *
-     * @param fields field numbers
-     * @return the shape
-     */
+    /** Returns a shape with varint fields: integers, enums and booleans. */
     public static ProtoShape ofNumbers(int... fields) {
         return new ProtoShape(new byte[0]).with(NUMBER, fields);
     }
 
-    /**
-     * Adds varint fields.
-     *
-     * @param fields field numbers
-     * @return a new shape
-     */
+    /** Adds varint fields. */
     public ProtoShape numbers(int... fields) {
         return with(NUMBER, fields);
     }
 
-    /**
-     * Adds repeated varint fields, which may be packed or not.
-     *
-     * @param fields field numbers
-     * @return a new shape
-     */
+    /** Adds repeated varint fields, which may be packed or not. */
     public ProtoShape repeatedNumbers(int... fields) {
         return with((byte) (NUMBER | BYTES), fields);
     }

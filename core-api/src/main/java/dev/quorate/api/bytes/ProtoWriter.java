@@ -39,7 +39,6 @@ public final class ProtoWriter {
     /**
      * Returns the encoded size of a varint.
      *
-     * @param value the number
      * @return size in bytes, from 1 to 10; negative numbers take 10
      */
     public static int varintSize(long value) {
@@ -49,55 +48,29 @@ public final class ProtoWriter {
     /**
      * Writes a number unless it is zero.
      *
-     * @param field field number
      * @param value the number; encoded as 64-bit two's complement
-     * @return this writer
      */
     public ProtoWriter varint(int field, long value) {
         return value == 0 ? this : varintAlways(field, value);
     }
 
-    /**
-     * Writes a number, even if it is zero.
-     *
-     * @param field field number
-     * @param value the number
-     * @return this writer
-     */
+    /** Writes a number, even if it is zero. */
     public ProtoWriter varintAlways(int field, long value) {
         raw((long) field << 3 | WIRE_VARINT);
         return raw(value);
     }
 
-    /**
-     * Writes a boolean unless it is false.
-     *
-     * @param field field number
-     * @param value the value
-     * @return this writer
-     */
+    /** Writes a boolean unless it is false. */
     public ProtoWriter bool(int field, boolean value) {
         return value ? varintAlways(field, 1) : this;
     }
 
-    /**
-     * Writes bytes unless they are empty.
-     *
-     * @param field field number
-     * @param value the bytes
-     * @return this writer
-     */
+    /** Writes bytes unless they are empty. */
     public ProtoWriter bytes(int field, Bytes value) {
         return value.isEmpty() ? this : bytesAlways(field, value);
     }
 
-    /**
-     * Writes bytes, even if they are empty.
-     *
-     * @param field field number
-     * @param value the bytes
-     * @return this writer
-     */
+    /** Writes bytes, even if they are empty. */
     public ProtoWriter bytesAlways(int field, Bytes value) {
         return bytesAlways(field, value.sharedArray(), value.sharedOffset(), value.length());
     }
@@ -105,11 +78,7 @@ public final class ProtoWriter {
     /**
      * Writes a part of an array, even if it is empty.
      *
-     * @param field field number
-     * @param source the array
      * @param offset index of the first byte
-     * @param length number of bytes
-     * @return this writer
      */
     public ProtoWriter bytesAlways(int field, byte[] source, int offset, int length) {
         raw((long) field << 3 | WIRE_BYTES);
@@ -117,24 +86,12 @@ public final class ProtoWriter {
         return rawBytes(source, offset, length);
     }
 
-    /**
-     * Writes a string unless it is empty.
-     *
-     * @param field field number
-     * @param value the string
-     * @return this writer
-     */
+    /** Writes a string unless it is empty. */
     public ProtoWriter string(int field, String value) {
         return value.isEmpty() ? this : stringAlways(field, value);
     }
 
-    /**
-     * Writes a string, even if it is empty, as an element of a repeated field.
-     *
-     * @param field field number
-     * @param value the string
-     * @return this writer
-     */
+    /** Writes a string, even if it is empty, as an element of a repeated field. */
     public ProtoWriter stringAlways(int field, String value) {
         byte[] encoded = value.getBytes(StandardCharsets.UTF_8);
         return bytesAlways(field, encoded, 0, encoded.length);
@@ -143,7 +100,6 @@ public final class ProtoWriter {
     /**
      * Starts a nested message. Its fields follow, then {@link #end}. Nested messages may contain further ones.
      *
-     * @param field field number
      * @return mark for {@link #end}
      */
     public int begin(int field) {
@@ -157,7 +113,6 @@ public final class ProtoWriter {
      * Ends the innermost nested message.
      *
      * @param mark result of the matching {@link #begin}
-     * @return this writer
      */
     public ProtoWriter end(int mark) {
         int length = position - mark;
@@ -172,12 +127,7 @@ public final class ProtoWriter {
         return this;
     }
 
-    /**
-     * Writes a varint without a field number.
-     *
-     * @param number the number
-     * @return this writer
-     */
+    /** Writes a varint without a field number. */
     public ProtoWriter raw(long number) {
         ensure(10);
         long rest = number;
@@ -197,8 +147,6 @@ public final class ProtoWriter {
      *
      * @param source array that contains the fields
      * @param offset index of the first byte
-     * @param length number of bytes
-     * @return this writer
      */
     public ProtoWriter rawBytes(byte[] source, int offset, int length) {
         ensure(length);
@@ -207,21 +155,12 @@ public final class ProtoWriter {
         return this;
     }
 
-    /**
-     * Writes encoded fields as they are.
-     *
-     * @param encoded the fields
-     * @return this writer
-     */
+    /** Writes encoded fields as they are. */
     public ProtoWriter rawBytes(Bytes encoded) {
         return rawBytes(encoded.sharedArray(), encoded.sharedOffset(), encoded.length());
     }
 
-    /**
-     * Returns the number of written bytes.
-     *
-     * @return size in bytes
-     */
+    /** Returns the number of written bytes. */
     public int size() {
         return position;
     }
@@ -243,11 +182,7 @@ public final class ProtoWriter {
         return Arrays.copyOf(buffer, position);
     }
 
-    /**
-     * Returns the written bytes without copying them. The writer must not be used afterwards.
-     *
-     * @return the bytes
-     */
+    /** Returns the written bytes without copying them. The writer must not be used afterwards. */
     public Bytes toBytes() {
         return Bytes.wrap(buffer, 0, position);
     }

@@ -26,7 +26,6 @@ public interface ClusterDiscovery {
      * Reads the members from DNS.
      *
      * @param settings has a domain
-     * @param name name of this member
      * @param peerUrls URLs that this member advertises; the record with the same address gets its name
      * @return the cluster as in {@code --initial-cluster}
      * @throws IOException if there are no records; the message is that of etcd

@@ -68,7 +68,6 @@ public record DiscoverySettings(
      * @param requestTimeout time limit of a request
      * @param keepAliveTime idle time after which the client pings the server
      * @param keepAliveTimeout timeout of that ping
-     * @param tls certificates
      * @param user name of the user, or {@code name:password}; empty for none
      * @param password its password; empty for none
      */

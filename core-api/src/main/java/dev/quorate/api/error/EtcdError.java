@@ -227,20 +227,12 @@ public enum EtcdError {
         this.text = text;
     }
 
-    /**
-     * Returns the status code.
-     *
-     * @return the code
-     */
+    /** Returns the status code. */
     public StatusCode code() {
         return code;
     }
 
-    /**
-     * Returns the exact text that clients receive.
-     *
-     * @return the text
-     */
+    /** Returns the exact text that clients receive. */
     public String text() {
         return text;
     }

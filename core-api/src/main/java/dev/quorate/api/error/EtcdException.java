@@ -16,11 +16,7 @@ public final class EtcdException extends RuntimeException {
     private final StatusCode code;
     private final boolean unprocessed;
 
-    /**
-     * Creates the exception of a listed error.
-     *
-     * @param error the error
-     */
+    /** Creates the exception of a listed error. */
     public EtcdException(EtcdError error) {
         this(error.code(), error.text());
     }
@@ -28,7 +24,6 @@ public final class EtcdException extends RuntimeException {
     /**
      * Creates an exception with a text that contains values.
      *
-     * @param code status code
      * @param text text for clients
      */
     public EtcdException(StatusCode code, String text) {
@@ -51,11 +46,7 @@ public final class EtcdException extends RuntimeException {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /**
-     * Returns the status code.
-     *
-     * @return the code
-     */
+    /** Returns the status code. */
     public StatusCode code() {
         return code;
     }
@@ -63,7 +54,6 @@ public final class EtcdException extends RuntimeException {
     /**
      * Returns whether this is a given error.
      *
-     * @param error the error
      * @return true if code and text are equal
      */
     public boolean is(EtcdError error) {

@@ -35,18 +35,10 @@ public interface Auth {
      */
     CompletableFuture<AuthResponse> enable();
 
-    /**
-     * Disables authentication and invalidates all simple tokens.
-     *
-     * @return the response
-     */
+    /** Disables authentication and invalidates all simple tokens. */
     CompletableFuture<AuthResponse> disable();
 
-    /**
-     * Returns whether authentication is enabled.
-     *
-     * @return the response
-     */
+    /** Returns whether authentication is enabled. */
     CompletableFuture<AuthStatusResponse> status();
 
     /**
@@ -73,7 +65,6 @@ public interface Auth {
     /**
      * Logs a user in.
      *
-     * @param name name of the user
      * @param password plain password
      * @return a token for later requests. Fails with {@code AUTH_NOT_ENABLED}, {@code AUTH_FAILED} or
      *     {@code NO_PASSWORD_USER}
@@ -91,22 +82,16 @@ public interface Auth {
     /**
      * Returns the roles of a user.
      *
-     * @param name name of the user
      * @return the names of the roles. Fails with {@code USER_NOT_FOUND}
      */
     CompletableFuture<AuthNamesResponse> userGet(String name);
 
-    /**
-     * Lists all users.
-     *
-     * @return the names
-     */
+    /** Lists all users. */
     CompletableFuture<AuthNamesResponse> userList();
 
     /**
      * Deletes a user and invalidates its simple tokens.
      *
-     * @param name name of the user
      * @return the response. Fails with {@code USER_NOT_FOUND}
      */
     CompletableFuture<AuthResponse> userDelete(String name);
@@ -140,7 +125,6 @@ public interface Auth {
     /**
      * Adds a role without permissions.
      *
-     * @param name name of the role
      * @return the response. Fails with {@code ROLE_EMPTY} or {@code ROLE_ALREADY_EXIST}
      */
     CompletableFuture<AuthResponse> roleAdd(String name);
@@ -148,22 +132,16 @@ public interface Auth {
     /**
      * Returns the permissions of a role.
      *
-     * @param name name of the role
      * @return the permissions. Fails with {@code ROLE_NOT_FOUND}
      */
     CompletableFuture<AuthRoleGetResponse> roleGet(String name);
 
-    /**
-     * Lists all roles.
-     *
-     * @return the names
-     */
+    /** Lists all roles. */
     CompletableFuture<AuthNamesResponse> roleList();
 
     /**
      * Deletes a role, and revokes it from all users.
      *
-     * @param name name of the role
      * @return the response. Fails with {@code ROLE_NOT_FOUND}
      */
     CompletableFuture<AuthResponse> roleDelete(String name);

@@ -24,7 +24,6 @@ public record Caller(boolean trusted, String user, String token, String certific
      * Returns the program that embeds the member, with the permissions of a user.
      *
      * @param user name of the user, not empty
-     * @return the caller
      */
     public static Caller embedded(String user) {
         return new Caller(true, user, "", "", "");
@@ -36,7 +35,6 @@ public record Caller(boolean trusted, String user, String token, String certific
      * @param token the authentication token of the request; empty if there is none
      * @param certificateName common name of the verified client certificate; empty if there is none
      * @param address network address of the client; empty if it has none
-     * @return the caller
      */
     public static Caller client(String token, String certificateName, String address) {
         return new Caller(false, "", token, certificateName, address);

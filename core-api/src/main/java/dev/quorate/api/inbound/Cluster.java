@@ -20,7 +20,6 @@ public interface Cluster {
      * Lists the members.
      *
      * @param linearizable whether the list must be linearizable; if false, the member answers from its own state
-     * @return the response
      */
     CompletableFuture<MemberListResponse> memberList(boolean linearizable);
 
@@ -57,7 +56,6 @@ public interface Cluster {
      * Replaces the peer URLs of a member. As in etcd, the syntax of the URLs is not checked.
      *
      * @param id member id, unsigned
-     * @param peerUrls new peer URLs
      * @return the members. Fails with {@code MEMBER_NOT_FOUND}, {@code PEER_URL_EXIST}
      */
     CompletableFuture<MemberListResponse> memberUpdate(long id, List<String> peerUrls);

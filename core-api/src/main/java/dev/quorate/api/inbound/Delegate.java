@@ -39,7 +39,6 @@ public interface Delegate {
      * Executes a transaction if the caller may execute another one. The permission holds when the transaction is
      * applied. The audit log has no line for a transaction that has executed no write.
      *
-     * @param request transaction to execute
      * @param effect its effect on the keys of the caller
      */
     CompletableFuture<TxnResponse> txn(TxnRequest request, TxnRequest effect);

@@ -31,7 +31,6 @@ public interface Elections {
     /**
      * Campaigns in an election. Waits until all earlier candidates have left it.
      *
-     * @param name election name
      * @param lease lease that bounds the leadership; 0 grants one with a TTL of 60 seconds, which is not renewed
      * @param value value to publish as leader
      * @return the response, once elected
@@ -42,7 +41,6 @@ public interface Elections {
      * Replaces the published value of the leader.
      *
      * @param leader leadership from {@link CampaignResponse#leader()}
-     * @param value new value
      * @return the response. Fails with {@code ELECTION_NOT_LEADER} if the leadership was lost
      */
     CompletableFuture<ProclaimResponse> proclaim(Leader leader, Bytes value);
@@ -68,7 +66,6 @@ public interface Elections {
      * Gives up a leadership.
      *
      * @param leader leadership from {@link CampaignResponse#leader()}
-     * @return the response
      */
     CompletableFuture<ResignResponse> resign(Leader leader);
 
@@ -76,11 +73,7 @@ public interface Elections {
      * Receives the leaders of an election. Its methods are called one at a time; those of a transport must not block.
      */
     interface Observer {
-        /**
-         * Called when the leader or its value has changed.
-         *
-         * @param response the leader
-         */
+        /** Called when the leader or its value has changed. */
         void onLeader(LeaderResponse response);
 
         /**

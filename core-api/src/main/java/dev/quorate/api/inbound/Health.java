@@ -31,7 +31,6 @@ public interface Health {
      * Runs one check.
      *
      * @param name an element of {@link #LIVE} or {@link #READY}
-     * @return the result
      * @throws IllegalArgumentException if the name is unknown
      */
     CompletableFuture<Check> check(String name);
@@ -67,11 +66,7 @@ public interface Health {
         return Optional.empty();
     }
 
-    /**
-     * Returns whether this member is a learner. A learner serves only few requests. Cheap.
-     *
-     * @return true if it is
-     */
+    /** Returns whether this member is a learner. A learner serves only few requests. Cheap. */
     boolean isLearner();
 
     /**

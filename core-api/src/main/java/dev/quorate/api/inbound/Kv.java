@@ -29,7 +29,6 @@ public interface Kv {
      * Returns the same service for one call of a transport. Its response counts in an account, and may contain deferred
      * records.
      *
-     * @param memory account of the call
      * @return the service; by default this one, with whole responses
      */
     @API(status = API.Status.INTERNAL)
@@ -37,12 +36,7 @@ public interface Kv {
         return this;
     }
 
-    /**
-     * Reads a range of keys.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Reads a range of keys. */
     CompletableFuture<RangeResponse> range(RangeRequest request);
 
     /**
@@ -50,39 +44,18 @@ public interface Kv {
      *
      * @param request the request. Fails with {@code STREAM_SORT_UNSUPPORTED} or {@code STREAM_FILTER_UNSUPPORTED} if it
      *     has a sort order or revision bounds
-     * @return the chunks
      */
     CompletableFuture<RangeStream> rangeStream(RangeRequest request);
 
-    /**
-     * Stores a value.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Stores a value. */
     CompletableFuture<PutResponse> put(PutRequest request);
 
-    /**
-     * Deletes a range of keys.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Deletes a range of keys. */
     CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request);
 
-    /**
-     * Executes a transaction.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Executes a transaction. */
     CompletableFuture<TxnResponse> txn(TxnRequest request);
 
-    /**
-     * Compacts the history of the store.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Compacts the history of the store. */
     CompletableFuture<CompactionResponse> compact(CompactionRequest request);
 }

@@ -19,26 +19,15 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Leases {
-    /**
-     * Grants a lease.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Grants a lease. */
     CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request);
 
-    /**
-     * Revokes a lease and deletes its keys.
-     *
-     * @param id lease id
-     * @return the response
-     */
+    /** Revokes a lease and deletes its keys. */
     CompletableFuture<LeaseRevokeResponse> revoke(long id);
 
     /**
      * Renews a lease for its granted TTL.
      *
-     * @param id lease id
      * @return the response; its TTL is 0 if the lease does not exist
      */
     CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id);
@@ -46,16 +35,11 @@ public interface Leases {
     /**
      * Returns the remaining TTL of a lease.
      *
-     * @param id lease id
      * @param keys whether to return the attached keys
      * @return the response; its TTL is -1 if the lease does not exist
      */
     CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys);
 
-    /**
-     * Lists the leases known to this member.
-     *
-     * @return the response
-     */
+    /** Lists the leases known to this member. */
     CompletableFuture<LeaseLeasesResponse> leases();
 }

@@ -26,7 +26,6 @@ public interface Locks {
     /**
      * Acquires a lock. Waits until all earlier requests for it have released it.
      *
-     * @param name lock name
      * @param lease lease that bounds the ownership; 0 grants one with a TTL of 60 seconds, which is not renewed
      * @return the response, once the lock is held
      */
@@ -36,7 +35,6 @@ public interface Locks {
      * Releases a lock.
      *
      * @param key ownership key from {@link LockResponse#key()}; an unknown key is ignored
-     * @return the response
      */
     CompletableFuture<UnlockResponse> unlock(Bytes key);
 }

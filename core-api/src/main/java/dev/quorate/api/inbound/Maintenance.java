@@ -20,33 +20,19 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface Maintenance {
-    /**
-     * Lists, raises or clears alarms.
-     *
-     * @param request the request
-     * @return the response
-     */
+    /** Lists, raises or clears alarms. */
     CompletableFuture<AlarmResponse> alarm(AlarmRequest request);
 
-    /**
-     * Returns the status of this member.
-     *
-     * @return the response
-     */
+    /** Returns the status of this member. */
     CompletableFuture<StatusResponse> status();
 
-    /**
-     * Computes the hash of the whole storage of this member.
-     *
-     * @return the response
-     */
+    /** Computes the hash of the whole storage of this member. */
     CompletableFuture<HashResponse> hash();
 
     /**
      * Computes the hash of the key-value records of this member.
      *
      * @param revision last revision to include; 0 for the current one
-     * @return the response
      */
     CompletableFuture<HashKvResponse> hashKv(long revision);
 

@@ -11,7 +11,6 @@ public interface Services {
      * Returns the services with the permissions of a caller, for one request. A transport calls this once per request
      * and uses only the result.
      *
-     * @param caller the caller
      * @return the services; the same object for all clients while authentication is disabled, and by default, which
      *     suits only services without users
      */
@@ -22,78 +21,42 @@ public interface Services {
     /**
      * Returns the services with the permissions of a caller, for any number of requests. Each request is checked with
      * the permissions that the caller has at that time, also if authentication is enabled later.
-     *
-     * @param caller the caller
-     * @return the services
      */
     default Services asStream(Caller caller) {
         return as(caller);
     }
 
-    /**
-     * Returns the key-value service.
-     *
-     * @return the service
-     */
+    /** Returns the key-value service. */
     Kv kv();
 
-    /**
-     * Returns the watch service.
-     *
-     * @return the service
-     */
+    /** Returns the watch service. */
     Watches watches();
 
-    /**
-     * Returns the lease service.
-     *
-     * @return the service
-     */
+    /** Returns the lease service. */
     Leases leases();
 
-    /**
-     * Returns the lock service.
-     *
-     * @return the service
-     */
+    /** Returns the lock service. */
     Locks locks();
 
-    /**
-     * Returns the election service.
-     *
-     * @return the service
-     */
+    /** Returns the election service. */
     Elections elections();
 
-    /**
-     * Returns the cluster service.
-     *
-     * @return the service
-     */
+    /** Returns the cluster service. */
     Cluster cluster();
 
-    /**
-     * Returns the maintenance service.
-     *
-     * @return the service
-     */
+    /** Returns the maintenance service. */
     Maintenance maintenance();
 
     /**
      * Returns the service for users, roles and permissions.
      *
-     * @return the service
      * @throws UnsupportedOperationException by default, which suits only services without users
      */
     default Auth auth() {
         throw new UnsupportedOperationException(getClass().getName() + " has no users");
     }
 
-    /**
-     * Returns the health service.
-     *
-     * @return the service
-     */
+    /** Returns the health service. */
     Health health();
 
     /**

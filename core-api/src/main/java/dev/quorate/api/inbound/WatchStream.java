@@ -23,18 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface WatchStream extends AutoCloseable {
-    /**
-     * Creates a watcher. The response, whether success or failure, is returned by {@link #poll}.
-     *
-     * @param request the request
-     */
+    /** Creates a watcher. The response, whether success or failure, is returned by {@link #poll}. */
     void create(WatchCreateRequest request);
 
-    /**
-     * Cancels a watcher. The response is returned by {@link #poll}. An unknown id is ignored.
-     *
-     * @param watchId watcher id
-     */
+    /** Cancels a watcher. The response is returned by {@link #poll}. An unknown id is ignored. */
     void cancel(long watchId);
 
     /**

@@ -109,7 +109,6 @@ public final class MemoryBudget {
         });
     }
 
-    /** Returns the share for a use. */
     public MemoryShare share(Use use) {
         return Objects.requireNonNull(shares.get(use));
     }

@@ -50,12 +50,6 @@ public final class KvMessages {
 
     private KvMessages() {}
 
-    /**
-     * Writes a {@code RangeRequest}.
-     *
-     * @param writer target
-     * @param request the message
-     */
     public static void write(ProtoWriter writer, RangeRequest request) {
         writer.bytes(1, request.range().key())
                 .bytes(2, request.range().end())
@@ -72,12 +66,6 @@ public final class KvMessages {
                 .varint(13, request.maxCreateRevision());
     }
 
-    /**
-     * Writes a {@code PutRequest}.
-     *
-     * @param writer target
-     * @param request the message
-     */
     public static void write(ProtoWriter writer, PutRequest request) {
         writer.bytes(1, request.key())
                 .bytes(2, request.value())
@@ -87,22 +75,10 @@ public final class KvMessages {
                 .bool(6, request.ignoreLease());
     }
 
-    /**
-     * Writes a {@code DeleteRangeRequest}.
-     *
-     * @param writer target
-     * @param request the message
-     */
     public static void write(ProtoWriter writer, DeleteRangeRequest request) {
         writer.bytes(1, request.range().key()).bytes(2, request.range().end()).bool(3, request.prevKv());
     }
 
-    /**
-     * Writes a {@code TxnRequest}.
-     *
-     * @param writer target
-     * @param request the message
-     */
     public static void write(ProtoWriter writer, TxnRequest request) {
         for (Compare compare : request.compares()) {
             int mark = writer.begin(1);
@@ -157,12 +133,6 @@ public final class KvMessages {
         writer.bytes(RANGE_END_OF_COMPARE, compare.range().end());
     }
 
-    /**
-     * Decodes a {@code RangeRequest}.
-     *
-     * @param reader source
-     * @return the message
-     */
     public static RangeRequest range(ProtoReader reader) {
         Bytes key = Bytes.EMPTY;
         Bytes end = Bytes.EMPTY;
@@ -205,12 +175,6 @@ public final class KvMessages {
                 bounds[3]);
     }
 
-    /**
-     * Decodes a {@code PutRequest}.
-     *
-     * @param reader source
-     * @return the message
-     */
     public static PutRequest put(ProtoReader reader) {
         Bytes key = Bytes.EMPTY;
         Bytes value = Bytes.EMPTY;
@@ -232,12 +196,6 @@ public final class KvMessages {
         return new PutRequest(key, value, lease, prevKv, ignoreValue, ignoreLease);
     }
 
-    /**
-     * Decodes a {@code DeleteRangeRequest}.
-     *
-     * @param reader source
-     * @return the message
-     */
     public static DeleteRangeRequest deleteRange(ProtoReader reader) {
         Bytes key = Bytes.EMPTY;
         Bytes end = Bytes.EMPTY;
@@ -253,12 +211,6 @@ public final class KvMessages {
         return new DeleteRangeRequest(new KeyRange(key, end), prevKv);
     }
 
-    /**
-     * Decodes a {@code TxnRequest}.
-     *
-     * @param reader source
-     * @return the message
-     */
     public static TxnRequest txn(ProtoReader reader) {
         return nestedTxn(reader, 0);
     }
@@ -333,22 +285,10 @@ public final class KvMessages {
                 : new Compare(target, result, range, fits ? number : 0, Bytes.EMPTY);
     }
 
-    /**
-     * Writes a {@code CompactionRequest}.
-     *
-     * @param writer target
-     * @param request the message
-     */
     public static void write(ProtoWriter writer, CompactionRequest request) {
         writer.varint(1, request.revision()).bool(2, request.physical());
     }
 
-    /**
-     * Decodes a {@code CompactionRequest}.
-     *
-     * @param reader source
-     * @return the message
-     */
     public static CompactionRequest compaction(ProtoReader reader) {
         long revision = 0;
         boolean physical = false;

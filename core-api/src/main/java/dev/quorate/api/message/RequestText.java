@@ -37,7 +37,6 @@ public final class RequestText {
     /**
      * Describes a request.
      *
-     * @param request the request
      * @return the description; cut after {@value #CHARS_MAX} characters
      */
     public static String of(RequestOp request) {

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
  * Active alarm of a member.
  *
  * @param memberId member id, unsigned
- * @param alarm type of the alarm
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record AlarmMember(long memberId, AlarmType alarm) {}

@@ -8,7 +8,6 @@ import org.apiguardian.api.API;
  *
  * @param action requested action
  * @param memberId member id, unsigned; 0 selects the alarms of all members when listing
- * @param alarm type of the alarm
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record AlarmRequest(AlarmAction action, long memberId, AlarmType alarm) {}

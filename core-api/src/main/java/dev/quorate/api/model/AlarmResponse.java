@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Response to an {@link AlarmRequest}.
  *
- * @param header header of the response
  * @param alarms alarms that were listed, raised or cleared
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Names of users or roles.
  *
- * @param header header of the response
  * @param names the names, sorted
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a change of users, roles or permissions.
- *
- * @param header header of the response
- */
+/** Response to a change of users, roles or permissions. */
 @API(status = API.Status.EXPERIMENTAL)
 public record AuthResponse(ResponseHeader header) {}

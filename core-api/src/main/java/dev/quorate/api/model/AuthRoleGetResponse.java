@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Permissions of a role.
  *
- * @param header header of the response
  * @param permissions the permissions, sorted by first key
  */
 @API(status = API.Status.EXPERIMENTAL)

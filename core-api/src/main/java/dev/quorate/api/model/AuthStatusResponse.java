@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Status of authentication.
  *
- * @param header header of the response
  * @param enabled whether requests need a user
  * @param authRevision auth revision, which grows with each change of users, roles and permissions
  */

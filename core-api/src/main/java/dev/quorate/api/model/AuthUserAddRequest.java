@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Request to add a user.
  *
- * @param name name of the user
  * @param password plain password, at most 72 bytes
  * @param noPassword whether the user has no password and can only use a client certificate
  */
@@ -15,9 +14,7 @@ public record AuthUserAddRequest(String name, String password, boolean noPasswor
     /**
      * Returns a request to add a user with a password.
      *
-     * @param name name of the user
      * @param password plain password, at most 72 bytes
-     * @return the request
      */
     public static AuthUserAddRequest of(String name, String password) {
         return new AuthUserAddRequest(name, password, false);
@@ -27,7 +24,6 @@ public record AuthUserAddRequest(String name, String password, boolean noPasswor
      * Returns a request to add a user that can only use a client certificate.
      *
      * @param name name of the user, which is the common name of the certificate
-     * @return the request
      */
     public static AuthUserAddRequest withoutPassword(String name) {
         return new AuthUserAddRequest(name, "", true);

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Request to change the password of a user.
  *
- * @param name name of the user
  * @param password plain password, at most 72 bytes
  * @param hashedPassword bcrypt hash in Base64; used only if {@code password} is empty
  */
@@ -15,9 +14,7 @@ public record AuthUserChangePasswordRequest(String name, String password, String
     /**
      * Returns a request with a plain password.
      *
-     * @param name name of the user
      * @param password plain password, at most 72 bytes
-     * @return the request
      */
     public static AuthUserChangePasswordRequest of(String name, String password) {
         return new AuthUserChangePasswordRequest(name, password, "");

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a login.
  *
- * @param header header of the response
  * @param token token that identifies the user in later requests
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Request to become the leader of an election.
  *
- * @param name election name
  * @param lease lease that bounds the leadership; 0 lets the server grant one
  * @param value value that the leader publishes
  */

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a won election.
  *
- * @param header header of the response
  * @param leader leadership, required by the requests of a leader
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a compaction.
- *
- * @param header header of the response
- */
+/** Response to a compaction. */
 @API(status = API.Status.EXPERIMENTAL)
 public record CompactionResponse(ResponseHeader header) {}

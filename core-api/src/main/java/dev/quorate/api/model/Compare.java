@@ -21,11 +21,9 @@ public record Compare(CompareTarget target, CompareResult result, KeyRange range
     /**
      * Returns a condition on a numeric property of one key.
      *
-     * @param key the key
      * @param target any target other than {@link CompareTarget#VALUE}
      * @param result required result
      * @param number operand
-     * @return the condition
      */
     public static Compare number(Bytes key, CompareTarget target, CompareResult result, long number) {
         return new Compare(target, result, KeyRange.single(key), number, Bytes.EMPTY);
@@ -34,10 +32,8 @@ public record Compare(CompareTarget target, CompareResult result, KeyRange range
     /**
      * Returns a condition on the value of one key.
      *
-     * @param key the key
      * @param result required result
      * @param value operand
-     * @return the condition
      */
     public static Compare value(Bytes key, CompareResult result, Bytes value) {
         return new Compare(CompareTarget.VALUE, result, KeyRange.single(key), 0, value);

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Request to delete a range of keys.
  *
- * @param range keys to delete
  * @param prevKv whether to return the deleted key-value pairs
  */
 @API(status = API.Status.EXPERIMENTAL)
@@ -16,7 +15,6 @@ public record DeleteRangeRequest(KeyRange range, boolean prevKv) implements Requ
      * Returns a request that does not return the deleted pairs.
      *
      * @param range keys to delete
-     * @return the request
      */
     public static DeleteRangeRequest of(KeyRange range) {
         return new DeleteRangeRequest(range, false);

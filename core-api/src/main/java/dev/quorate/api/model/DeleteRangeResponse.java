@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a deletion.
  *
- * @param header header of the response
  * @param deleted number of deleted keys
  * @param prevKvs deleted pairs in key order; empty unless requested
  */

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a {@link DowngradeRequest}.
  *
- * @param header header of the response
  * @param version cluster version, such as {@code 3.7}
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Change of a key.
  *
- * @param type type of the change
  * @param kv key-value pair after the change; for a deletion only key and mod revision are set
  * @param prevKv pair before the change; null if it did not exist, was not requested, or is compacted
  */

@@ -31,7 +31,6 @@ public final class Events extends AbstractList<Event> implements RandomAccess {
      * Creates a list of encoded events.
      *
      * @param encoded {@code mvccpb.Event} messages in order
-     * @return the events
      */
     public static Events ofEncoded(List<Bytes> encoded) {
         return encoded.isEmpty() ? EMPTY : new Events(List.copyOf(encoded));

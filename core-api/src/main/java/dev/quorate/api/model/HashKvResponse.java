@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Hash of the key-value records up to a revision.
  *
- * @param header header of the response
  * @param hash CRC-32C, unsigned
  * @param compactRevision compact revision at which the hash was computed; -1 if the store was never compacted
  * @param hashRevision last revision that the hash includes

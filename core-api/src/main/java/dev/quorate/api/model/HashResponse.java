@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Hash of the whole storage of a member.
  *
- * @param header header of the response
  * @param hash CRC-32C, unsigned
  */
 @API(status = API.Status.EXPERIMENTAL)

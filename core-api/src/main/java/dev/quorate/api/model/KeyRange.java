@@ -16,12 +16,7 @@ public record KeyRange(Bytes key, Bytes end) {
     /** End of a range that has no upper bound. */
     public static final Bytes FROM_KEY = Bytes.wrap(new byte[] {0});
 
-    /**
-     * Returns the range that contains only one key.
-     *
-     * @param key the key
-     * @return the range
-     */
+    /** Returns the range that contains only one key. */
     public static KeyRange single(Bytes key) {
         return new KeyRange(key, Bytes.EMPTY);
     }
@@ -30,7 +25,6 @@ public record KeyRange(Bytes key, Bytes end) {
      * Returns the range of all keys with a prefix.
      *
      * @param prefix the prefix; an empty one selects all keys
-     * @return the range
      */
     public static KeyRange prefix(Bytes prefix) {
         if (prefix.isEmpty()) {
@@ -78,7 +72,6 @@ public record KeyRange(Bytes key, Bytes end) {
     /**
      * Returns whether the range contains a key.
      *
-     * @param candidate the key
      * @return true if it does
      */
     public boolean contains(Bytes candidate) {

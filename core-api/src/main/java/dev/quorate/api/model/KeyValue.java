@@ -22,7 +22,6 @@ public record KeyValue(Bytes key, long createRevision, long modRevision, long ve
     /**
      * Decodes an {@code mvccpb.KeyValue} message.
      *
-     * @param encoded the message
      * @return the pair; its key and value share the array of the message
      * @throws dev.quorate.api.bytes.MalformedProtoException if the message is malformed
      */
@@ -51,8 +50,6 @@ public record KeyValue(Bytes key, long createRevision, long modRevision, long ve
     /**
      * Appends the fields of {@code mvccpb.KeyValue}. Fields are in the order of their numbers and zero ones are
      * omitted, since the store hashes the encoded bytes.
-     *
-     * @param writer target
      */
     public void encodeTo(ProtoWriter writer) {
         writer.bytes(1, key)
@@ -63,11 +60,7 @@ public record KeyValue(Bytes key, long createRevision, long modRevision, long ve
                 .varint(6, lease);
     }
 
-    /**
-     * Encodes the pair as {@code mvccpb.KeyValue}.
-     *
-     * @return the message
-     */
+    /** Encodes the pair as {@code mvccpb.KeyValue}. */
     public Bytes encode() {
         ProtoWriter writer = new ProtoWriter(key.length() + value.length() + 48);
         encodeTo(writer);

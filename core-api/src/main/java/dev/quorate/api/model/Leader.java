@@ -7,10 +7,8 @@ import org.apiguardian.api.API;
 /**
  * Leadership in an election.
  *
- * @param name election name
  * @param key key that represents the leadership
  * @param revision create revision of the key
- * @param lease lease of the key
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record Leader(Bytes name, Bytes key, long revision, long lease) {}

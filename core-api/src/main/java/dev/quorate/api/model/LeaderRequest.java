@@ -4,10 +4,6 @@ package dev.quorate.api.model;
 import dev.quorate.api.bytes.Bytes;
 import org.apiguardian.api.API;
 
-/**
- * Request for the current leader of an election, or for all leaders from now on.
- *
- * @param name election name
- */
+/** Request for the current leader of an election, or for all leaders from now on. */
 @API(status = API.Status.EXPERIMENTAL)
 public record LeaderRequest(Bytes name) {}

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Current leader of an election.
  *
- * @param header header of the response
  * @param kv key of the leader with its published value
  */
 @API(status = API.Status.EXPERIMENTAL)

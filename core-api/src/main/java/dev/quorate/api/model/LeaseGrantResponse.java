@@ -6,8 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a granted lease.
  *
- * @param header header of the response
- * @param id lease id
  * @param ttlSeconds granted TTL, at least the minimum of the server
  */
 @API(status = API.Status.EXPERIMENTAL)

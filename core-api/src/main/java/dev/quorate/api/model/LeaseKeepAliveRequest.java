@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Request to renew a lease.
- *
- * @param id lease id
- */
+/** Request to renew a lease. */
 @API(status = API.Status.EXPERIMENTAL)
 public record LeaseKeepAliveRequest(long id) {}

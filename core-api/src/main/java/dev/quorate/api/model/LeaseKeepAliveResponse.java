@@ -6,8 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a lease renewal.
  *
- * @param header header of the response
- * @param id lease id
  * @param ttlSeconds new TTL; 0 if the lease does not exist
  */
 @API(status = API.Status.EXPERIMENTAL)

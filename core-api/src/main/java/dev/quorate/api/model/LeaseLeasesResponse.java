@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * List of leases.
  *
- * @param header header of the response
  * @param ids ids of the leases known to the member, in order of expiry
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Request to revoke a lease and delete the keys attached to it.
- *
- * @param id lease id
- */
+/** Request to revoke a lease and delete the keys attached to it. */
 @API(status = API.Status.EXPERIMENTAL)
 public record LeaseRevokeRequest(long id) {}

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a revoked lease.
- *
- * @param header header of the response
- */
+/** Response to a revoked lease. */
 @API(status = API.Status.EXPERIMENTAL)
 public record LeaseRevokeResponse(ResponseHeader header) {}

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Request for the remaining TTL of a lease.
  *
- * @param id lease id
  * @param keys whether to return the keys attached to the lease
  */
 @API(status = API.Status.EXPERIMENTAL)

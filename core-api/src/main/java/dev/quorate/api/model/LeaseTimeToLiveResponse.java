@@ -8,10 +8,7 @@ import org.apiguardian.api.API;
 /**
  * Remaining TTL of a lease.
  *
- * @param header header of the response
- * @param id lease id
  * @param ttlSeconds remaining TTL, rounded down; -1 if the lease does not exist
- * @param grantedTtlSeconds granted TTL
  * @param keys attached keys; empty unless requested
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Request to acquire a lock.
  *
- * @param name lock name
  * @param lease lease that bounds the ownership; 0 lets the server grant one
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Response to an acquired lock.
  *
- * @param header header of the response
  * @param key ownership key; exists as long as the lock is held and is needed to release it
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * List of members. Also the response to a removal, an update and a promotion.
  *
- * @param header header of the response
  * @param members all members, by id
  */
 @API(status = API.Status.EXPERIMENTAL)

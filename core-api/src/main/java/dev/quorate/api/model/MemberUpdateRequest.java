@@ -8,7 +8,6 @@ import org.apiguardian.api.API;
  * Request to replace the peer URLs of a member.
  *
  * @param id member id, unsigned
- * @param peerUrls new peer URLs
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record MemberUpdateRequest(long id, List<String> peerUrls) {

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
  * Permission of a role for a range of keys.
  *
  * @param type covered kind of access
- * @param range the keys
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record Permission(PermissionType type, KeyRange range) {

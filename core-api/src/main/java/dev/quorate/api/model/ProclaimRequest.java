@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leader leadership from {@link CampaignResponse#leader()}; null if the message has none, which the server
  *     refuses
- * @param value new value
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record ProclaimRequest(@Nullable Leader leader, Bytes value) {}

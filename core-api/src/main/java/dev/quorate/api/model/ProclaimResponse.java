@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a {@link ProclaimRequest}.
- *
- * @param header header of the response
- */
+/** Response to a {@link ProclaimRequest}. */
 @API(status = API.Status.EXPERIMENTAL)
 public record ProclaimResponse(ResponseHeader header) {}

@@ -7,8 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Request to store a value.
  *
- * @param key the key
- * @param value the value
  * @param lease lease to attach the key to; 0 for none
  * @param prevKv whether to return the previous key-value pair
  * @param ignoreValue whether to keep the current value
@@ -18,32 +16,17 @@ import org.apiguardian.api.API;
 public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
         implements RequestOp {
 
-    /**
-     * Returns a request without lease and options.
-     *
-     * @param key the key
-     * @param value the value
-     * @return the request
-     */
+    /** Returns a request without lease and options. */
     public static PutRequest of(Bytes key, Bytes value) {
         return new PutRequest(key, value, 0, false, false, false);
     }
 
-    /**
-     * Returns a copy with another lease.
-     *
-     * @param id lease id
-     * @return the copy
-     */
+    /** Returns a copy with another lease. */
     public PutRequest withLease(long id) {
         return new PutRequest(key, value, id, prevKv, ignoreValue, ignoreLease);
     }
 
-    /**
-     * Returns a copy that requests the previous key-value pair.
-     *
-     * @return the copy
-     */
+    /** Returns a copy that requests the previous key-value pair. */
     public PutRequest withPrevKv() {
         return new PutRequest(key, value, lease, true, ignoreValue, ignoreLease);
     }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Response to a put.
  *
- * @param header header of the response
  * @param prevKv previous key-value pair; null if it did not exist or was not requested
  */
 @API(status = API.Status.EXPERIMENTAL)

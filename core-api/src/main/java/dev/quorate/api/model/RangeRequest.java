@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Request to read a range of keys. Immutable.
  *
- * @param range keys to read
  * @param limit maximum number of keys; 0 or less for no limit
  * @param revision revision to read at; 0 or less for the current one
  * @param sortOrder direction of the order
@@ -41,18 +40,12 @@ public record RangeRequest(
      * Returns a linearizable request for the current state of a range, in key order and without a limit.
      *
      * @param range keys to read
-     * @return the request
      */
     public static RangeRequest of(KeyRange range) {
         return builder(range).build();
     }
 
-    /**
-     * Returns a linearizable request for the current state of one key.
-     *
-     * @param key the key
-     * @return the request
-     */
+    /** Returns a linearizable request for the current state of one key. */
     public static RangeRequest of(Bytes key) {
         return of(KeyRange.single(key));
     }
@@ -67,11 +60,7 @@ public record RangeRequest(
         return new Builder(range);
     }
 
-    /**
-     * Returns a builder with the values of this request.
-     *
-     * @return the builder
-     */
+    /** Returns a builder with the values of this request. */
     public Builder toBuilder() {
         return new Builder(range)
                 .limit(limit)
@@ -107,7 +96,6 @@ public record RangeRequest(
          * Sets the maximum number of keys.
          *
          * @param value the number; 0 for no limit
-         * @return this builder
          */
         public Builder limit(long value) {
             limit = value;
@@ -118,7 +106,6 @@ public record RangeRequest(
          * Sets the revision to read at.
          *
          * @param value the revision; 0 for the current one
-         * @return this builder
          */
         public Builder revision(long value) {
             revision = value;
@@ -129,7 +116,6 @@ public record RangeRequest(
          * Sets whether the member may answer from its own, possibly stale state.
          *
          * @param value true for a serializable read, false for a linearizable one
-         * @return this builder
          */
         public Builder serializable(boolean value) {
             serializable = value;
@@ -140,7 +126,6 @@ public record RangeRequest(
          * Sets whether values are omitted.
          *
          * @param value true to omit them
-         * @return this builder
          */
         public Builder keysOnly(boolean value) {
             keysOnly = value;
@@ -151,7 +136,6 @@ public record RangeRequest(
          * Sets whether only the number of keys is returned.
          *
          * @param value true to return no keys
-         * @return this builder
          */
         public Builder countOnly(boolean value) {
             countOnly = value;
@@ -163,7 +147,6 @@ public record RangeRequest(
          *
          * @param target property to sort by
          * @param order direction
-         * @return this builder
          */
         public Builder sort(SortTarget target, SortOrder order) {
             sortTarget = target;
@@ -176,7 +159,6 @@ public record RangeRequest(
          *
          * @param min minimum; 0 for no bound
          * @param max maximum; 0 for no bound
-         * @return this builder
          */
         public Builder modRevisions(long min, long max) {
             minModRevision = min;
@@ -189,7 +171,6 @@ public record RangeRequest(
          *
          * @param min minimum; 0 for no bound
          * @param max maximum; 0 for no bound
-         * @return this builder
          */
         public Builder createRevisions(long min, long max) {
             minCreateRevision = min;
@@ -197,11 +178,7 @@ public record RangeRequest(
             return this;
         }
 
-        /**
-         * Builds the request.
-         *
-         * @return the request
-         */
+        /** Builds the request. */
         public RangeRequest build() {
             return new RangeRequest(
                     range,

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a range request.
  *
- * @param header header of the response
  * @param kvs key-value pairs in the requested order
  * @param more whether the range has more keys than the limit
  * @param count number of keys in the range, regardless of the limit and of revision bounds

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a {@link ResignRequest}.
- *
- * @param header header of the response
- */
+/** Response to a {@link ResignRequest}. */
 @API(status = API.Status.EXPERIMENTAL)
 public record ResignResponse(ResponseHeader header) {}

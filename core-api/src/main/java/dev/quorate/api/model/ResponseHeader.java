@@ -14,12 +14,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public record ResponseHeader(long clusterId, long memberId, long revision, long raftTerm) {
 
-    /**
-     * Returns a header that has only a revision, as in the nested responses of a transaction.
-     *
-     * @param revision the revision
-     * @return the header
-     */
+    /** Returns a header that has only a revision, as in the nested responses of a transaction. */
     public static ResponseHeader ofRevision(long revision) {
         return new ResponseHeader(0, 0, revision, 0);
     }

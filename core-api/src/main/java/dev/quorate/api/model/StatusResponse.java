@@ -7,15 +7,10 @@ import org.apiguardian.api.API;
 /**
  * Status of a member.
  *
- * @param header header of the response
  * @param version etcd version of the server
- * @param dbSizeBytes size of the storage
  * @param dbSizeInUseBytes part of the storage that contains data
- * @param dbSizeQuotaBytes quota of the storage
  * @param leader member id of the leader, unsigned; 0 if unknown
  * @param raftIndex commit index
- * @param raftTerm Raft term
- * @param raftAppliedIndex applied index
  * @param errors descriptions of active alarms and other problems
  * @param learner whether the member is a learner
  * @param storageVersion version of the storage schema; empty if unknown

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Response to a transaction.
  *
- * @param header header of the response
  * @param succeeded whether all conditions held
  * @param responses responses to the executed operations, in their order
  */

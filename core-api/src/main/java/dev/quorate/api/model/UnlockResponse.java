@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Response to a released lock.
- *
- * @param header header of the response
- */
+/** Response to a released lock. */
 @API(status = API.Status.EXPERIMENTAL)
 public record UnlockResponse(ResponseHeader header) {}

@@ -3,10 +3,6 @@ package dev.quorate.api.model;
 
 import org.apiguardian.api.API;
 
-/**
- * Request to cancel a watcher.
- *
- * @param watchId watcher id
- */
+/** Request to cancel a watcher. */
 @API(status = API.Status.EXPERIMENTAL)
 public record WatchCancelRequest(long watchId) implements WatchRequest {}

@@ -34,7 +34,6 @@ public record WatchCreateRequest(
      * Returns a request for all changes of a range from now on.
      *
      * @param range keys to watch
-     * @return the request
      */
     public static WatchCreateRequest of(KeyRange range) {
         return new WatchCreateRequest(range, 0, false, List.of(), false, 0, false);
@@ -44,7 +43,6 @@ public record WatchCreateRequest(
      * Returns a copy with another start revision.
      *
      * @param revision first revision to report, inclusive
-     * @return the copy
      */
     public WatchCreateRequest from(long revision) {
         return new WatchCreateRequest(range, revision, progressNotify, filters, prevKv, watchId, fragment);

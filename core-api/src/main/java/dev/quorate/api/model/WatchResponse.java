@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Message to a watcher.
  *
- * @param header header of the response
  * @param watchId watcher id; -1 for all watchers of the stream, or if the watcher could not be created
  * @param created whether this is the response to a {@link WatchCreateRequest}
  * @param canceled whether the watcher was cancelled; it reports nothing afterwards

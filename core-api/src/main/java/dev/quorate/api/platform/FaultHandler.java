@@ -35,7 +35,6 @@ public interface FaultHandler {
      * Returns a task that passes whatever the given task throws to {@link #fail}. Executors and timers would drop the
      * exception, and a periodic task with it.
      *
-     * @param task the task
      * @return the guarded task
      */
     default Runnable guard(Runnable task) {
@@ -51,9 +50,6 @@ public interface FaultHandler {
     /**
      * Calls foreign code. If that throws an exception, its subscription is closed and the exception is reported; an
      * {@link Error} goes to {@link #fail}. Does not throw.
-     *
-     * @param callback the foreign code
-     * @param close closes the subscription
      */
     default void call(Runnable callback, Consumer<RuntimeException> close) {
         try {
@@ -66,10 +62,6 @@ public interface FaultHandler {
         }
     }
 
-    /**
-     * Called when foreign code has thrown an exception, for the log. Does nothing unless overridden.
-     *
-     * @param cause the exception
-     */
+    /** Called when foreign code has thrown an exception, for the log. Does nothing unless overridden. */
     default void reportCallback(RuntimeException cause) {}
 }

@@ -42,7 +42,6 @@ public interface Metrics {
      * @param name full name
      * @param help description
      * @param labels label names and values, alternating
-     * @return the counter
      */
     Counter counter(String name, String help, String... labels);
 
@@ -63,7 +62,6 @@ public interface Metrics {
      * @param help description
      * @param buckets upper bounds of the buckets, ascending
      * @param labels label names and values, alternating
-     * @return the histogram
      */
     Histogram histogram(String name, String help, double[] buckets, String... labels);
 
@@ -92,8 +90,6 @@ public interface Metrics {
      *
      * @param start first bound
      * @param factor ratio of consecutive bounds
-     * @param count number of bounds
-     * @return the bounds
      */
     static double[] exponentialBuckets(double start, double factor, int count) {
         double[] bounds = new double[count];

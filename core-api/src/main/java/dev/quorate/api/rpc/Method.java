@@ -16,10 +16,6 @@ import org.apiguardian.api.API;
  * @param path path in the JSON gateway
  * @param kind which sides send streams
  * @param idempotent whether a client may send the request again although a member may have processed it
- * @param request codec of the requests
- * @param response codec of the responses
- * @param <Q> type of the requests
- * @param <A> type of the responses
  */
 @API(status = API.Status.INTERNAL)
 public record Method<Q, A>(
@@ -56,7 +52,6 @@ public record Method<Q, A>(
      *
      * @param reader decodes the message
      * @param writer encodes the message
-     * @param <T> type of the message
      */
     public record Codec<T>(Function<ProtoReader, T> reader, BiConsumer<ProtoWriter, T> writer) {
         static final Codec<EmptyRequest> EMPTY = constant(new EmptyRequest());
@@ -74,7 +69,6 @@ public record Method<Q, A>(
                     (out, ignored) -> {});
         }
 
-        /** Returns the bytes of a message. */
         public Bytes encode(T message) {
             ProtoWriter out = new ProtoWriter();
             writer.accept(out, message);

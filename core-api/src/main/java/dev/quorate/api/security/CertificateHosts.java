@@ -35,7 +35,6 @@ public record CertificateHosts(List<String> names, List<InetAddress> addresses) 
         List<InetAddress> addressesOf(String name);
     }
 
-    /** Returns the hosts of a certificate. */
     public static CertificateHosts of(X509Certificate certificate) throws CertificateException {
         List<String> names = new ArrayList<>();
         List<InetAddress> addresses = new ArrayList<>();

@@ -50,7 +50,6 @@ public record CertificateRules(
      * Returns a copy with another value of {@link #clientAddress}.
      *
      * @param value whether the subject alternative names of a client certificate must include the address of the client
-     * @return the copy
      */
     public CertificateRules withClientAddress(boolean value) {
         return new CertificateRules(clientsRequired, commonNames, hosts, value, serverName);
@@ -60,7 +59,6 @@ public record CertificateRules(
      * Returns a copy with another value of {@link #serverName}.
      *
      * @param value host name for which the certificates of servers must be valid; empty for the host of their URL
-     * @return the copy
      */
     public CertificateRules withServerName(String value) {
         return new CertificateRules(clientsRequired, commonNames, hosts, clientAddress, value);

@@ -8,11 +8,7 @@ import org.apiguardian.api.API;
 /** Password hashing and token signing. Found by {@link java.util.ServiceLoader}. Thread-safe. */
 @API(status = API.Status.EXPERIMENTAL)
 public interface CredentialProvider {
-    /**
-     * Returns the hasher for passwords.
-     *
-     * @return the hasher
-     */
+    /** Returns the hasher for passwords. */
     PasswordHasher passwords();
 
     /**
@@ -20,7 +16,6 @@ public interface CredentialProvider {
      *
      * @param options {@code sign-method}, {@code pub-key}, {@code priv-key}, {@code ttl}; others are ignored with a
      *     warning
-     * @return the signer
      * @throws IOException if an option or a key file is missing or malformed. The message is meant for operators and
      *     contains no part of a key
      */

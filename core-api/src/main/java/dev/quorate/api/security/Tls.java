@@ -31,8 +31,6 @@ public record Tls(Credentials server, Credentials client, boolean clientAuth, Tl
         /**
          * Creates a context of the JDK for a single connection. Several connections with one context could resume
          * sessions. Takes less than 0.1 ms.
-         *
-         * @return the context
          */
         public SSLContext newContext() {
             try {

@@ -67,7 +67,6 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
      * @param versionMin {@code TLS1.2}, {@code TLS1.3} or empty for the default
      * @param versionMax the same
      * @param suites names of Go; empty for its defaults
-     * @return the enabled versions and suites
      * @throws IllegalArgumentException if a value is unknown or if the settings exclude each other; with the message of
      *     etcd
      */

@@ -68,7 +68,6 @@ public interface TlsProvider {
      * @param hosts host names and IP addresses of the certificate
      * @param years validity in years, at least 1
      * @param nowMillis start of the validity, in milliseconds since 1970-01-01 UTC
-     * @return the files
      * @throws IOException if the files cannot be written
      */
     TlsFiles selfSigned(Path folder, List<String> hosts, int years, long nowMillis) throws IOException;

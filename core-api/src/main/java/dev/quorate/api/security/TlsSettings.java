@@ -32,7 +32,6 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
      * Returns a copy for a self-signed certificate. It has no rules for the certificates of remote parties, as in etcd.
      *
      * @param value files of {@link TlsProvider#selfSigned}
-     * @return the copy
      */
     public TlsSettings withSelfSigned(TlsFiles value) {
         return new TlsSettings(value, CertificateRules.NONE, protocols, true);
@@ -42,7 +41,6 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
      * Returns a copy with another value of {@link #rules}.
      *
      * @param value requirements for the certificates of remote parties
-     * @return the copy
      */
     public TlsSettings withRules(CertificateRules value) {
         return new TlsSettings(files, value, protocols, selfSigned);

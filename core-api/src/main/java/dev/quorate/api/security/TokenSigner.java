@@ -12,7 +12,6 @@ public interface TokenSigner {
      *
      * @param content user and revision that the token states
      * @param nowMillis start of its validity, in milliseconds since 1970-01-01 UTC
-     * @return the token
      * @throws dev.quorate.api.error.EtcdException with {@code TOKEN_VERIFY_ONLY} if there is no private key
      */
     String sign(Content content, long nowMillis);

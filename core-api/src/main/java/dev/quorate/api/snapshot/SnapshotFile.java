@@ -8,11 +8,7 @@ import org.apiguardian.api.API;
 /** Open snapshot file. Its pages were verified when it was opened. Confined to one thread. */
 @API(status = API.Status.EXPERIMENTAL)
 public interface SnapshotFile extends AutoCloseable {
-    /**
-     * Returns the size of the snapshot without the trailing hash.
-     *
-     * @return size in bytes
-     */
+    /** Returns the size of the snapshot without the trailing hash. */
     long sizeBytes();
 
     /**

@@ -29,7 +29,6 @@ public interface SnapshotFormat {
      *
      * @param state state to write; must not change or be closed while the image is in use
      * @param buckets buckets to write, including empty ones
-     * @return the image
      * @throws SnapshotException if a key is too long for the format
      * @throws dev.quorate.api.storage.StorageException if the storage fails
      */

@@ -7,11 +7,7 @@ import org.apiguardian.api.API;
 /** Snapshot with a computed layout. It can be produced any number of times, always with the same bytes. Thread-safe. */
 @API(status = API.Status.EXPERIMENTAL)
 public interface SnapshotImage {
-    /**
-     * Returns the size of the snapshot without a trailing hash.
-     *
-     * @return size in bytes
-     */
+    /** Returns the size of the snapshot without a trailing hash. */
     long sizeBytes();
 
     /**

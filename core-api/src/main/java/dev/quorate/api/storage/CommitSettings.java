@@ -43,7 +43,6 @@ public record CommitSettings(int intervalMillis, int changesMax, boolean sync) {
      * Returns a copy with another value of {@link #sync}.
      *
      * @param value whether commits wait until the disk has stored them
-     * @return the copy
      */
     public CommitSettings withSync(boolean value) {
         return new CommitSettings(intervalMillis, changesMax, value);

@@ -29,7 +29,6 @@ public interface StorageEngineProvider {
      *
      * @param directory existing directory; the engine owns all files in it
      * @param buckets all buckets that will be used
-     * @return the store
      * @throws StorageException if the files are damaged, locked, or of another engine. The message names the file and
      *     the reason; nothing is changed
      */
@@ -42,7 +41,6 @@ public interface StorageEngineProvider {
      * @param directory existing directory; the engine owns all files in it
      * @param buckets all buckets that will be used
      * @param commits when the engine commits
-     * @return the store
      * @throws StorageException if the files are damaged, locked, or of another engine
      */
     default StorageEngine open(Path directory, List<Bucket> buckets, CommitSettings commits) {
@@ -57,7 +55,6 @@ public interface StorageEngineProvider {
      * @param commits when the engine commits
      * @param clock source of time for the measurements
      * @param metrics receives metrics that only this engine has
-     * @return the store
      * @throws StorageException if the files are damaged, locked, or of another engine
      */
     default StorageEngine open(
@@ -77,7 +74,6 @@ public interface StorageEngineProvider {
      *
      * <p>The default calls {@link #open(Path, List)}, so an engine without a read-only mode may change its files.
      *
-     * @param directory directory of the store
      * @param buckets all buckets that will be read
      * @return the store, with the rows that {@link #open(Path, List)} would find
      * @throws StorageException if there is no store, or if its files are damaged, locked, or of another engine

@@ -15,8 +15,6 @@ public interface StorageReader {
     /**
      * Reads a row.
      *
-     * @param bucket the bucket
-     * @param key key of the row
      * @return the value, or null if the row does not exist
      * @throws StorageException if the storage fails
      */
@@ -27,11 +25,9 @@ public interface StorageReader {
      * Reads a row into an array. Unlike {@link #get}, this allocates no object, which matters to requests that read
      * many rows.
      *
-     * @param bucket the bucket
      * @param key array that contains the key
      * @param keyOffset index of the first byte of the key
      * @param keyLength length of the key in bytes
-     * @param into array for the value
      * @param intoOffset index at which the value starts
      * @return length of the value in bytes; -1 if the row does not exist. If the value does not fit, the content of
      *     {@code into} is undefined and the caller must retry with a larger array
@@ -44,7 +40,6 @@ public interface StorageReader {
      * any row, and does so before one that is missing or cannot be read. The caller reads the remaining rows singly.
      * The default reads none.
      *
-     * @param bucket the bucket
      * @param keys keys of the rows, in any order
      * @return the values of the first keys, in the order of the keys
      * @throws StorageException if the storage fails
@@ -56,7 +51,6 @@ public interface StorageReader {
     /**
      * Returns a cursor over a range of rows. Keys are ordered as unsigned bytes.
      *
-     * @param bucket the bucket
      * @param from first key, inclusive; empty for the start of the bucket
      * @param to last key, exclusive; null for the end of the bucket
      * @param reverse whether to iterate in descending order

@@ -9,11 +9,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface StorageSnapshot extends StorageReader, AutoCloseable {
-    /**
-     * Returns the mark of the last batch in this view.
-     *
-     * @return the mark
-     */
+    /** Returns the mark of the last batch in this view. */
     long mark();
 
     @Override

@@ -31,7 +31,6 @@ public final class WriteBatch {
         /**
          * Called for a stored row.
          *
-         * @param bucket the bucket
          * @param data array with key and value; must not be modified or kept
          * @param keyOffset index of the first byte of the key
          * @param keyLength length of the key in bytes
@@ -43,7 +42,6 @@ public final class WriteBatch {
         /**
          * Called for a deleted row.
          *
-         * @param bucket the bucket
          * @param data array with the key; must not be modified or kept
          * @param keyOffset index of the first byte of the key
          * @param keyLength length of the key in bytes
@@ -54,10 +52,7 @@ public final class WriteBatch {
     /**
      * Adds a row or replaces its value.
      *
-     * @param bucket the bucket
      * @param key key of the row, not empty
-     * @param value the value
-     * @return this batch
      */
     public WriteBatch put(Bucket bucket, Bytes key, Bytes value) {
         return put(
@@ -73,14 +68,12 @@ public final class WriteBatch {
     /**
      * Adds a row or replaces its value.
      *
-     * @param bucket the bucket
      * @param key array that contains the key
      * @param keyOffset index of the first byte of the key
      * @param keyLength length of the key in bytes, at least 1
      * @param value array that contains the value
      * @param valueOffset index of the first byte of the value
      * @param valueLength length of the value in bytes
-     * @return this batch
      */
     public WriteBatch put(
             Bucket bucket, byte[] key, int keyOffset, int keyLength, byte[] value, int valueOffset, int valueLength) {
@@ -92,20 +85,14 @@ public final class WriteBatch {
     /**
      * Deletes a row. Does nothing if the row does not exist.
      *
-     * @param bucket the bucket
      * @param key key of the row, not empty
-     * @return this batch
      */
     public WriteBatch delete(Bucket bucket, Bytes key) {
         entry(bucket, true, key.sharedArray(), key.sharedOffset(), key.length(), 0);
         return this;
     }
 
-    /**
-     * Passes all changes to a visitor, in order.
-     *
-     * @param visitor the visitor
-     */
+    /** Passes all changes to a visitor, in order. */
     public void forEach(Visitor visitor) {
         int at = 0;
         for (int i = 0; i < size; i++) {
@@ -147,20 +134,12 @@ public final class WriteBatch {
         }
     }
 
-    /**
-     * Returns the number of changes.
-     *
-     * @return the number
-     */
+    /** Returns the number of changes. */
     public int size() {
         return size;
     }
 
-    /**
-     * Returns the total length of all keys and values.
-     *
-     * @return size in bytes
-     */
+    /** Returns the total length of all keys and values. */
     public int sizeBytes() {
         return dataSize;
     }

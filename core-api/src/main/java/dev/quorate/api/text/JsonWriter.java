@@ -31,19 +31,16 @@ public final class JsonWriter {
 
     private final StringBuilder out = new StringBuilder(128).append('{');
 
-    /** Writes an unsigned number. */
     public JsonWriter number(String name, long unsigned) {
         name(name).append(Long.toUnsignedString(unsigned));
         return this;
     }
 
-    /** Writes a boolean. */
     public JsonWriter bool(String name, boolean value) {
         name(name).append(value);
         return this;
     }
 
-    /** Writes a string. */
     public JsonWriter string(String name, String value) {
         quote(name(name), value, Escapes.HTML);
         return this;
@@ -63,7 +60,6 @@ public final class JsonWriter {
         return this;
     }
 
-    /** Writes an unsigned number. */
     public JsonWriter numbersIfAny(String name, List<Long> unsigned) {
         if (!unsigned.isEmpty()) {
             name(name);

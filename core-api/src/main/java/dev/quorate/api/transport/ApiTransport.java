@@ -15,11 +15,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface ApiTransport {
-    /**
-     * Returns the name of the transport in logs.
-     *
-     * @return the name
-     */
+    /** Returns the name of the transport in logs. */
     String name();
 
     /**
@@ -34,7 +30,6 @@ public interface ApiTransport {
      * Initializes the transport without opening its ports. This is slow, so a member calls it while it joins its
      * cluster.
      *
-     * @param services services of the member
      * @param settings addresses and limits
      * @param metrics registry for the metrics of the transport
      * @param faults stops the member after a failure that it must not survive

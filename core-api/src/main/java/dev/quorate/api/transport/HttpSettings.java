@@ -46,7 +46,6 @@ public record HttpSettings(
      * Returns a copy with another value of {@link #urls}.
      *
      * @param value URLs to listen on for HTTP without gRPC
-     * @return the copy
      */
     public HttpSettings withUrls(List<String> value) {
         return new HttpSettings(value, origins, hosts, gateway, v2, console);
@@ -56,7 +55,6 @@ public record HttpSettings(
      * Returns a copy with another value of {@link #console}.
      *
      * @param value whether to serve the console
-     * @return the copy
      */
     public HttpSettings withConsole(boolean value) {
         return new HttpSettings(urls, origins, hosts, gateway, v2, value);

@@ -104,8 +104,6 @@ public record ListenerSettings(
     /**
      * Returns the maximum size of a request message that a transport accepts. It is 512 KiB above that of a request, so
      * that the service can refuse requests between the limits with its own error.
-     *
-     * @return bytes
      */
     public int messageBytesMax() {
         return (int) Math.min(Integer.MAX_VALUE, (long) requestBytesMax + MESSAGE_ROOM_BYTES);

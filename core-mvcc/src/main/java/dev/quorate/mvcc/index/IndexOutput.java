@@ -30,7 +30,6 @@ public final class IndexOutput {
         this.out = out;
     }
 
-    /** Writes a number. */
     public void number(long value) throws IOException {
         copy(number, 0, Varints.write(number, 0, value));
     }

@@ -19,7 +19,6 @@ public interface VersionIndex {
     /**
      * Adds a version of a key.
      *
-     * @param key the key
      * @param main main revision of the record
      * @param sub sub revision of the record
      * @param create main revision at which the key was created, at most {@code main}
@@ -70,27 +69,18 @@ public interface VersionIndex {
         /**
          * Finds the newest record of a key at a main revision or earlier.
          *
-         * @param key the key
          * @param atMain the revision; a future revision means the newest one
          * @param into receives the version; undefined if the result is false
          * @return whether the key existed at that revision
          */
         boolean find(Bytes key, long atMain, Version into);
 
-        /**
-         * Counts the keys that exist at a main revision.
-         *
-         * @param range the range of keys
-         * @param atMain the revision
-         * @return the number of keys
-         */
+        /** Counts the keys that exist at a main revision. */
         long count(KeyRange range, long atMain);
 
         /**
          * Visits the keys that exist at a main revision, in key order, until the visitor returns false.
          *
-         * @param range the range of keys
-         * @param atMain the revision
          * @param visitor called for each key
          */
         void scan(KeyRange range, long atMain, Visitor visitor);
@@ -104,7 +94,6 @@ public interface VersionIndex {
          *
          * @param key array that contains the key; valid only during the call
          * @param offset index of the first byte of the key
-         * @param length length of the key
          * @param version version of the key; valid only during the call
          * @return false to end the scan
          */
@@ -119,29 +108,17 @@ public interface VersionIndex {
         private long version;
         private long previous;
 
-        /**
-         * Returns the main revision of the record.
-         *
-         * @return the main revision
-         */
+        /** Returns the main revision of the record. */
         public long main() {
             return main;
         }
 
-        /**
-         * Returns the sub revision of the record.
-         *
-         * @return the sub revision
-         */
+        /** Returns the sub revision of the record. */
         public long sub() {
             return sub;
         }
 
-        /**
-         * Returns the main revision at which the key was created.
-         *
-         * @return the create revision
-         */
+        /** Returns the main revision at which the key was created. */
         public long create() {
             return create;
         }

@@ -21,11 +21,6 @@ public final class AuthCommands {
 
     private AuthCommands() {}
 
-    /**
-     * Creates the commands.
-     *
-     * @return the commands
-     */
     public static List<Command> all() {
         Command auth = new Command("auth <subcommand>", "Enables and disables authentication")
                 .add(

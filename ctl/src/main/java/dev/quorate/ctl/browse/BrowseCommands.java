@@ -10,11 +10,6 @@ import org.apiguardian.api.API;
 public final class BrowseCommands {
     private BrowseCommands() {}
 
-    /**
-     * Creates the commands.
-     *
-     * @return the commands
-     */
     public static List<Command> all() {
         return List.of(TreeCommand.create(), HistoryCommand.create(), ExportCommand.create(), ImportCommand.create());
     }

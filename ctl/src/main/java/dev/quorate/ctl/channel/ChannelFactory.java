@@ -10,7 +10,6 @@ import org.apiguardian.api.API;
  * Opens the channels of the command line.
  *
  * @param clock source of the time
- * @param tls certificates
  * @param keepAliveNanos silence after which the client pings a server that has calls; raised to 10 s
  * @param keepAliveTimeoutNanos time limit of that ping; raised to 1 s
  * @param sendMax largest request in bytes
@@ -25,7 +24,6 @@ public record ChannelFactory(
         keepAliveTimeoutNanos = Math.max(keepAliveTimeoutNanos, 1_000_000_000L);
     }
 
-    /** Returns a copy with other certificates. */
     public ChannelFactory withTls(Certificates other) {
         return new ChannelFactory(clock, other, keepAliveNanos, keepAliveTimeoutNanos, sendMax, receiveMax);
     }

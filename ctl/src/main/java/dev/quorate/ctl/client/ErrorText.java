@@ -12,12 +12,7 @@ import org.apiguardian.api.API;
 public final class ErrorText {
     private ErrorText() {}
 
-    /**
-     * Returns the text of an error. Errors that etcd's client does not know include their status code.
-     *
-     * @param e the error
-     * @return the text
-     */
+    /** Returns the text of an error. Errors that etcd's client does not know include their status code. */
     public static String of(EtcdException e) {
         String text = FailureText.of(e);
         boolean known = text.startsWith("etcdserver: ")

@@ -20,9 +20,6 @@ public final class MetricsPage {
      * Reads a metric without labels.
      *
      * @param endpoint address of the server
-     * @param tls certificates
-     * @param name name of the metric
-     * @return its value
      * @throws IOException if the page cannot be read or does not have the metric
      */
     public static double read(String endpoint, Certificates tls, String name) throws IOException {

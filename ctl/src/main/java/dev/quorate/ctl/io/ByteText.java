@@ -28,7 +28,6 @@ public final class ByteText {
     /**
      * Returns the raw string of some bytes.
      *
-     * @param bytes the bytes
      * @return one character per byte
      */
     public static String raw(Bytes bytes) {
@@ -38,19 +37,13 @@ public final class ByteText {
     /**
      * Decodes a raw string that contains UTF-8.
      *
-     * @param raw the raw string
      * @return the text; malformed sequences are replaced by the replacement character
      */
     public static String decode(String raw) {
         return isAscii(raw) ? raw : new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /**
-     * Encodes text in UTF-8 as a raw string.
-     *
-     * @param text the text
-     * @return the raw string
-     */
+    /** Encodes text in UTF-8 as a raw string. */
     public static String encode(String text) {
         return isAscii(text) ? text : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

@@ -10,11 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Standard streams, environment and clock of a command.
  *
- * @param in standard input
- * @param out standard output
  * @param err standard error
  * @param environment environment variables
- * @param timer the clock
  * @param user the user who has started the command
  * @param resources connections to close when the command has ended
  */

@@ -21,7 +21,6 @@ public final class Deadline {
      * Returns the deadline that never passes.
      *
      * @param timer the clock
-     * @return the deadline
      */
     public static Deadline none(Timer timer) {
         return new Deadline(timer, 0, false);
@@ -32,7 +31,6 @@ public final class Deadline {
      *
      * @param timer the clock
      * @param nanos time from now, in nanoseconds
-     * @return the deadline
      */
     public static Deadline after(Timer timer, long nanos) {
         return new Deadline(timer, timer.monotonicNanos() + nanos, true);

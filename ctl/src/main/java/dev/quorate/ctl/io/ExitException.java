@@ -39,11 +39,7 @@ public final class ExitException extends RuntimeException {
         this.code = code;
     }
 
-    /**
-     * Returns the exit code.
-     *
-     * @return the code
-     */
+    /** Returns the exit code. */
     public int code() {
         return code;
     }
@@ -61,7 +57,6 @@ public final class ExitException extends RuntimeException {
      * Returns the exception for wrong arguments.
      *
      * @param message the problem
-     * @return the exception
      */
     public static ExitException badArguments(String message) {
         return new ExitException(BAD_ARGUMENTS, message);

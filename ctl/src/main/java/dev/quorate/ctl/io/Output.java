@@ -43,12 +43,6 @@ public final class Output {
         return new Output(target, true);
     }
 
-    /**
-     * Writes text.
-     *
-     * @param text the text
-     * @return this
-     */
     public synchronized Output print(String text) {
         int length = text.length();
         if (length <= CAPACITY - used) {
@@ -65,12 +59,6 @@ public final class Output {
         return print(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /**
-     * Writes bytes.
-     *
-     * @param bytes the bytes
-     * @return this
-     */
     public synchronized Output print(Bytes bytes) {
         if (bytes.length() > CAPACITY - used) {
             drain();
@@ -88,22 +76,12 @@ public final class Output {
         return this;
     }
 
-    /**
-     * Writes text and the end of the line.
-     *
-     * @param text the text
-     * @return this
-     */
+    /** Writes text and the end of the line. */
     public synchronized Output println(String text) {
         return print(text).print("\n");
     }
 
-    /**
-     * Writes bytes and the end of the line.
-     *
-     * @param bytes the bytes
-     * @return this
-     */
+    /** Writes bytes and the end of the line. */
     public synchronized Output println(Bytes bytes) {
         return print(bytes).print("\n");
     }

@@ -22,7 +22,6 @@ public final class Progress {
      * Creates the progress. Nothing is shown for work that finishes quickly.
      *
      * @param console streams
-     * @param name name of the work
      */
     public Progress(Console console, String name) {
         this.console = console;

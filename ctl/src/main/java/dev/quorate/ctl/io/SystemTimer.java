@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
 /** The clock of the machine. */
 @API(status = API.Status.INTERNAL)
 public final class SystemTimer implements Timer {
-    /** Creates the timer. */
     public SystemTimer() {}
 
     @Override

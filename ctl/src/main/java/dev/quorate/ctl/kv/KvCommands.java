@@ -10,11 +10,6 @@ import org.apiguardian.api.API;
 public final class KvCommands {
     private KvCommands() {}
 
-    /**
-     * Creates the commands.
-     *
-     * @return the commands
-     */
     public static List<Command> all() {
         return List.of(
                 GetCommand.create(),

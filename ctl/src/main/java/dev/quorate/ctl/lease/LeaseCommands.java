@@ -36,11 +36,7 @@ public final class LeaseCommands {
 
     private LeaseCommands() {}
 
-    /**
-     * Creates the command with its subcommands.
-     *
-     * @return the command
-     */
+    /** Creates the command with its subcommands. */
     public static Command create() {
         return new Command("lease <subcommand>", "Grants, renews, lists and revokes leases")
                 .add(

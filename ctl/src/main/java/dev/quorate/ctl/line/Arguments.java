@@ -62,7 +62,6 @@ public final class Arguments {
      * Returns the value of a flag.
      *
      * @param flag name of the flag
-     * @return the value
      */
     public boolean bool(String flag) {
         return Flag.parseBool(value(flag));
@@ -72,7 +71,6 @@ public final class Arguments {
      * Returns the value of a flag.
      *
      * @param flag name of the flag
-     * @return the value
      */
     public String text(String flag) {
         return ByteText.decode(value(flag));
@@ -155,7 +153,6 @@ public final class Arguments {
      * Returns an argument.
      *
      * @param index its position
-     * @return the text
      */
     public String text(int index) {
         return ByteText.decode(words.get(index));
@@ -165,7 +162,6 @@ public final class Arguments {
      * Returns the arguments from an index on.
      *
      * @param start first position
-     * @return the texts
      */
     public List<String> textsFrom(int start) {
         List<String> texts = new ArrayList<>();
@@ -198,7 +194,6 @@ public final class Arguments {
      * Returns a copy in which flags that are not set have other values.
      *
      * @param defaults values by name of the flag
-     * @return the copy
      * @throws IllegalArgumentException if a value is malformed
      */
     public Arguments withDefaults(Map<String, String> defaults) {
@@ -216,7 +211,6 @@ public final class Arguments {
     /**
      * Returns a flag of the command.
      *
-     * @param name name of the flag
      * @return the flag, or null
      */
     public @Nullable Flag flag(String name) {

@@ -43,97 +43,54 @@ public final class Command {
         this.summary = summary;
     }
 
-    /**
-     * Sets the text that the help of the command begins with.
-     *
-     * @param text the text
-     * @return this
-     */
+    /** Sets the text that the help of the command begins with. */
     public Command description(String text) {
         description = text;
         return this;
     }
 
-    /**
-     * Sets the title that the help of the parent shows above the command.
-     *
-     * @param title the title
-     * @return this
-     */
+    /** Sets the title that the help of the parent shows above the command. */
     public Command group(String title) {
         group = title;
         return this;
     }
 
-    /**
-     * Omits the command from help and completion.
-     *
-     * @return this
-     */
+    /** Omits the command from help and completion. */
     public Command hide() {
         hidden = true;
         return this;
     }
 
-    /**
-     * Omits the inherited flags from the help of all commands, because a command lists them.
-     *
-     * @return this
-     */
+    /** Omits the inherited flags from the help of all commands, because a command lists them. */
     public Command hideGlobalFlags() {
         globalFlagsHidden = true;
         return this;
     }
 
-    /**
-     * Adds flags.
-     *
-     * @param more the flags
-     * @return this
-     */
+    /** Adds flags. */
     public Command flags(Flag... more) {
         flags.addAll(List.of(more));
         return this;
     }
 
-    /**
-     * Adds flags that all subcommands inherit.
-     *
-     * @param more the flags
-     * @return this
-     */
+    /** Adds flags that all subcommands inherit. */
     public Command inheritedFlags(Flag... more) {
         inheritedFlags.addAll(List.of(more));
         return this;
     }
 
-    /**
-     * Sets the implementation of the command.
-     *
-     * @param code the code
-     * @return this
-     */
+    /** Sets the implementation of the command. */
     public Command runs(Action code) {
         action = code;
         return this;
     }
 
-    /**
-     * Adds subcommands.
-     *
-     * @param more the commands
-     * @return this
-     */
+    /** Adds subcommands. */
     public Command add(Command... more) {
         return add(List.of(more));
     }
 
-    /**
-     * Adds subcommands.
-     *
-     * @param more the commands
-     * @return this
-     */
+    /** Adds subcommands. */
     public Command add(List<Command> more) {
         for (Command child : more) {
             child.parent = this;

@@ -60,20 +60,12 @@ public final class Completion {
         }
     }
 
-    /**
-     * Returns the command whose arguments follow.
-     *
-     * @return the command
-     */
+    /** Returns the command whose arguments follow. */
     public Command command() {
         return command;
     }
 
-    /**
-     * Returns the complete flags and arguments of the command.
-     *
-     * @return the arguments
-     */
+    /** Returns the complete flags and arguments of the command. */
     public Arguments known() {
         return known;
     }

@@ -12,7 +12,6 @@ import org.apiguardian.api.API;
  *
  * @param name name without dashes
  * @param letter short name; 0 if there is none
- * @param kind type of the value
  * @param value default value as text
  * @param summary description of the effect
  * @param required whether the command needs the flag
@@ -48,7 +47,6 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag without a value.
      *
-     * @param name the name
      * @param summary the description
      * @return the flag, false by default
      */
@@ -59,10 +57,8 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag with text.
      *
-     * @param name the name
      * @param value default value
      * @param summary the description
-     * @return the flag
      */
     public static Flag string(String name, String value, String summary) {
         return new Flag(name, '\0', Kind.STRING, value, summary, false);
@@ -71,10 +67,8 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag with a signed integer.
      *
-     * @param name the name
      * @param value default value
      * @param summary the description
-     * @return the flag
      */
     public static Flag number(String name, long value, String summary) {
         return new Flag(name, '\0', Kind.INT, Long.toString(value), summary, false);
@@ -83,10 +77,8 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag with an unsigned integer.
      *
-     * @param name the name
      * @param value default value
      * @param summary the description
-     * @return the flag
      */
     public static Flag unsigned(String name, long value, String summary) {
         return new Flag(name, '\0', Kind.UINT, Long.toUnsignedString(value), summary, false);
@@ -95,10 +87,8 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag with a duration.
      *
-     * @param name the name
      * @param value default value, such as {@code 5s}
      * @param summary the description
-     * @return the flag
      */
     public static Flag duration(String name, String value, String summary) {
         return new Flag(name, '\0', Kind.DURATION, value, summary, false);
@@ -107,39 +97,23 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     /**
      * Creates a flag with a list of texts.
      *
-     * @param name the name
      * @param value default value, with commas between the texts
      * @param summary the description
-     * @return the flag
      */
     public static Flag strings(String name, String value, String summary) {
         return new Flag(name, '\0', Kind.STRINGS, value, summary, false);
     }
 
-    /**
-     * Returns a copy with a short name.
-     *
-     * @param shortName the letter
-     * @return the copy
-     */
     public Flag letter(char shortName) {
         return new Flag(name, shortName, kind, value, summary, required);
     }
 
-    /**
-     * Returns a copy that is true by default.
-     *
-     * @return the copy
-     */
+    /** Returns a copy that is true by default. */
     public Flag byDefault() {
         return new Flag(name, letter, kind, "true", summary, required);
     }
 
-    /**
-     * Returns a copy that is required.
-     *
-     * @return the copy
-     */
+    /** Returns a copy that is required. */
     public Flag mandatory() {
         return new Flag(name, letter, kind, value, summary, true);
     }

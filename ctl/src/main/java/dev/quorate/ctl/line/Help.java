@@ -86,7 +86,6 @@ public final class Help {
      * Writes a line for each flag.
      *
      * @param flags flags by name, in the order of the lines
-     * @param out target
      */
     public static void writeFlags(Map<String, Flag> flags, Output out) {
         List<String> starts = new ArrayList<>();

@@ -11,11 +11,7 @@ import org.apiguardian.api.API;
 public final class OfflineCommands {
     private OfflineCommands() {}
 
-    /**
-     * Returns the flags that all commands of etcdutl accept.
-     *
-     * @return the flags
-     */
+    /** Returns the flags that all commands of etcdutl accept. */
     public static Flag[] globalFlags() {
         return new Flag[] {
             Flag.string("write-out", "simple", "output format: fields, json, protobuf, simple or table")
@@ -28,7 +24,6 @@ public final class OfflineCommands {
      * Creates the subcommands of {@code snapshot}.
      *
      * @param withVersion whether {@code status} prints the storage version
-     * @return the commands
      */
     public static List<Command> snapshot(boolean withVersion) {
         return List.of(SnapshotStatusCommand.create(withVersion), SnapshotRestoreCommand.create());
@@ -48,20 +43,12 @@ public final class OfflineCommands {
         return StorageCommands.create();
     }
 
-    /**
-     * Creates the command that converts data of etcd's v2 API.
-     *
-     * @return the command
-     */
+    /** Creates the command that converts data of etcd's v2 API. */
     public static Command migration() {
         return V2MigrationCommand.create();
     }
 
-    /**
-     * Creates the commands for files and data directories.
-     *
-     * @return the commands
-     */
+    /** Creates the commands for files and data directories. */
     public static List<Command> files() {
         return List.of(HashKvCommand.create(), DefragDataCommand.create(), MigrateCommand.create());
     }

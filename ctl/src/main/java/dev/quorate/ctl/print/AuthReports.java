@@ -25,30 +25,18 @@ public final class AuthReports {
     /**
      * Returns the report of a change.
      *
-     * @param response the response
      * @param sentence confirmation in the simple format
-     * @return the report
      */
     public static Report changed(AuthResponse response, String sentence) {
         return new HeaderReport(response.header(), sentence);
     }
 
-    /**
-     * Returns the report of the list of users.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of the list of users. */
     public static Report users(AuthNamesResponse response) {
         return new Names(response, "users");
     }
 
-    /**
-     * Returns the report of the list of roles.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of the list of roles. */
     public static Report roles(AuthNamesResponse response) {
         return new Names(response, "roles") {
             @Override
@@ -61,13 +49,7 @@ public final class AuthReports {
         };
     }
 
-    /**
-     * Returns the report of the roles of a user.
-     *
-     * @param user name of the user
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of the roles of a user. */
     public static Report user(String user, AuthNamesResponse response) {
         return new Names(response, "roles") {
             @Override
@@ -78,12 +60,7 @@ public final class AuthReports {
         };
     }
 
-    /**
-     * Returns the report of the state of authentication.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of the state of authentication. */
     public static Report status(AuthStatusResponse response) {
         return new Report() {
             @Override
@@ -112,8 +89,6 @@ public final class AuthReports {
      * Returns the report of the permissions of a role.
      *
      * @param role name of the role
-     * @param response the response
-     * @return the report
      */
     public static Report role(String role, AuthRoleGetResponse response) {
         return new Role(role, response);

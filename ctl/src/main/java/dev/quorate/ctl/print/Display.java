@@ -42,7 +42,6 @@ public final class Display {
      * @param err standard error
      * @param format name of the format
      * @param hex whether keys, values and ids are hexadecimal
-     * @return the display
      * @throws ExitException if the format is unknown
      */
     public static Display of(Output out, Output err, String format, boolean hex) {
@@ -57,11 +56,6 @@ public final class Display {
         return new Display(out, err, known, hex);
     }
 
-    /**
-     * Returns the format.
-     *
-     * @return the format
-     */
     public Format format() {
         return format;
     }
@@ -69,7 +63,6 @@ public final class Display {
     /**
      * Writes a report and flushes the output.
      *
-     * @param report the report
      * @throws ExitException if the report does not have the format
      */
     public void show(Report report) {
@@ -79,7 +72,6 @@ public final class Display {
     /**
      * Writes a report and flushes the output.
      *
-     * @param report the report
      * @param valuesOnly whether the simple format omits keys
      * @throws ExitException if the report does not have the format
      */

@@ -20,34 +20,22 @@ public final class EndpointReports {
     /**
      * Result of a health check.
      *
-     * @param endpoint the endpoint
      * @param healthy whether it has answered and no alarm is active
      * @param took duration of the check
      * @param error the problem; empty if there is none
      */
     public record Health(String endpoint, boolean healthy, String took, String error) {}
 
-    /**
-     * Status of an endpoint.
-     *
-     * @param endpoint the endpoint
-     * @param response its response
-     */
+    /** Status of an endpoint. */
     public record Status(String endpoint, StatusResponse response) {}
 
-    /**
-     * Hash of an endpoint.
-     *
-     * @param endpoint the endpoint
-     * @param response its response
-     */
+    /** Hash of an endpoint. */
     public record HashKv(String endpoint, HashKvResponse response) {}
 
     /**
      * Returns the report of health checks.
      *
      * @param checks one result per endpoint
-     * @return the report
      */
     public static Report health(List<Health> checks) {
         return new Report() {
@@ -106,7 +94,6 @@ public final class EndpointReports {
      * Returns the report of the status of endpoints.
      *
      * @param list one status per endpoint
-     * @return the report
      */
     public static Report status(List<Status> list) {
         return new StatusReport(list);
@@ -116,7 +103,6 @@ public final class EndpointReports {
      * Returns the report of the hashes of endpoints.
      *
      * @param hashes one hash per endpoint
-     * @return the report
      */
     public static Report hashKv(List<HashKv> hashes) {
         return new Report() {
@@ -175,12 +161,6 @@ public final class EndpointReports {
         };
     }
 
-    /**
-     * Returns the report of alarms.
-     *
-     * @param response the response
-     * @return the report
-     */
     public static Report alarms(AlarmResponse response) {
         return new Report() {
             @Override
@@ -228,7 +208,6 @@ public final class EndpointReports {
      *
      * @param from id of the former leader
      * @param to id of the new leader
-     * @return the report
      */
     public static Report leaderMoved(long from, long to) {
         return new Report() {
@@ -251,8 +230,6 @@ public final class EndpointReports {
      * Returns the report of a step of a downgrade.
      *
      * @param step {@code validate}, {@code enable} or {@code cancel}
-     * @param response the response
-     * @return the report
      */
     public static Report downgrade(String step, DowngradeResponse response) {
         return new Report() {

@@ -10,7 +10,6 @@ import dev.quorate.ctl.text.Quoted;
 /**
  * Writer of lines such as {@code "Name" : value}.
  *
- * @param out target
  * @param hex whether ids are hexadecimal
  */
 record Fields(Output out, boolean hex) {

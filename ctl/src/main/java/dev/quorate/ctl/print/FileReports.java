@@ -16,8 +16,6 @@ public final class FileReports {
      *
      * @param hash checksum
      * @param revision last revision
-     * @param totalKeys number of keys
-     * @param sizeBytes size in bytes
      * @param version storage version; may be empty; null to omit the field
      */
     public record Status(
@@ -31,7 +29,6 @@ public final class FileReports {
      * Returns the report of a snapshot file.
      *
      * @param status its content
-     * @return the report
      */
     public static Report status(Status status) {
         String version = status.version();
@@ -83,12 +80,7 @@ public final class FileReports {
         };
     }
 
-    /**
-     * Returns the report of the hash of the keys in a file.
-     *
-     * @param hash the hash
-     * @return the report
-     */
+    /** Returns the report of the hash of the keys in a file. */
     public static Report hashKv(HashKvResponse hash) {
         String value = Integer.toUnsignedString(hash.hash());
         return new Report() {

@@ -20,11 +20,7 @@ public final class Json {
     private final Output out;
     private boolean separated = true;
 
-    /**
-     * Creates a writer.
-     *
-     * @param out target
-     */
+    /** Creates a writer. */
     public Json(Output out) {
         this.out = out;
     }
@@ -36,12 +32,7 @@ public final class Json {
         separated = false;
     }
 
-    /**
-     * Writes the name of a field; its value must follow.
-     *
-     * @param name the name
-     * @return this
-     */
+    /** Writes the name of a field; its value must follow. */
     public Json name(String name) {
         separate();
         out.print("\"").print(name).print("\":");
@@ -53,7 +44,6 @@ public final class Json {
      * Starts an object or an array.
      *
      * @param bracket opening bracket
-     * @return this
      */
     public Json open(String bracket) {
         separate();
@@ -66,7 +56,6 @@ public final class Json {
      * Ends an object or an array.
      *
      * @param bracket closing bracket
-     * @return this
      */
     public Json close(String bracket) {
         out.print(bracket);
@@ -74,23 +63,14 @@ public final class Json {
         return this;
     }
 
-    /**
-     * Ends a line, so that no comma precedes the next value.
-     *
-     * @return this
-     */
+    /** Ends a line, so that no comma precedes the next value. */
     public Json endLine() {
         out.print("\n");
         separated = true;
         return this;
     }
 
-    /**
-     * Writes a value that needs no escapes, such as a number.
-     *
-     * @param literal the value
-     * @return this
-     */
+    /** Writes a value that needs no escapes, such as a number. */
     public Json literal(String literal) {
         separate();
         out.print(literal);
@@ -101,8 +81,6 @@ public final class Json {
      * Writes a signed number unless it is zero.
      *
      * @param name name of the field
-     * @param value the number
-     * @return this
      */
     public Json number(String name, long value) {
         return value == 0 ? this : name(name).literal(Long.toString(value));
@@ -112,8 +90,6 @@ public final class Json {
      * Writes an unsigned number unless it is zero.
      *
      * @param name name of the field
-     * @param value the number
-     * @return this
      */
     public Json unsigned(String name, long value) {
         return value == 0 ? this : name(name).literal(Long.toUnsignedString(value));
@@ -123,8 +99,6 @@ public final class Json {
      * Writes a boolean unless it is false.
      *
      * @param name name of the field
-     * @param value the value
-     * @return this
      */
     public Json bool(String name, boolean value) {
         return value ? name(name).literal("true") : this;
@@ -134,8 +108,6 @@ public final class Json {
      * Writes text unless it is empty.
      *
      * @param name name of the field
-     * @param value the text
-     * @return this
      */
     public Json text(String name, String value) {
         return value.isEmpty() ? this : name(name).textValue(value);
@@ -145,8 +117,6 @@ public final class Json {
      * Writes a list of texts unless it is empty.
      *
      * @param name name of the field
-     * @param values the texts
-     * @return this
      */
     public Json texts(String name, List<String> values) {
         if (!values.isEmpty()) {
@@ -161,50 +131,28 @@ public final class Json {
      * Writes bytes in Base64 unless they are empty.
      *
      * @param name name of the field
-     * @param value the bytes
-     * @return this
      */
     public Json bytes(String name, Bytes value) {
         return value.isEmpty() ? this : name(name).bytesValue(value);
     }
 
-    /**
-     * Writes bytes in Base64 as an element or after a name.
-     *
-     * @param value the bytes
-     * @return this
-     */
+    /** Writes bytes in Base64 as an element or after a name. */
     public Json bytesValue(Bytes value) {
         return literal("\"" + Base64.getEncoder().encodeToString(value.toArray()) + "\"");
     }
 
-    /**
-     * Writes text as an element or after a name.
-     *
-     * @param value the text
-     * @return this
-     */
+    /** Writes text as an element or after a name. */
     public Json textValue(String value) {
         return literal(JsonWriter.quote(value));
     }
 
-    /**
-     * Writes the header of a response as a field, unless the response has none.
-     *
-     * @param header the header
-     * @return this
-     */
+    /** Writes the header of a response as a field, unless the response has none. */
     public Json header(ResponseHeader header) {
         boolean missing = header.clusterId() == 0 && header.revision() == 0;
         return missing ? this : name("header").open("{").headerFields(header).close("}");
     }
 
-    /**
-     * Writes the fields of a header.
-     *
-     * @param header the header
-     * @return this
-     */
+    /** Writes the fields of a header. */
     Json headerFields(ResponseHeader header) {
         return unsigned("cluster_id", header.clusterId())
                 .unsigned("member_id", header.memberId())
@@ -212,12 +160,7 @@ public final class Json {
                 .unsigned("raft_term", header.raftTerm());
     }
 
-    /**
-     * Writes a key-value pair as an element or after a name.
-     *
-     * @param kv the pair
-     * @return this
-     */
+    /** Writes a key-value pair as an element or after a name. */
     public Json keyValue(KeyValue kv) {
         return open("{")
                 .bytes("key", kv.key())
@@ -233,8 +176,6 @@ public final class Json {
      * Writes key-value pairs unless there are none.
      *
      * @param name name of the field
-     * @param kvs the pairs
-     * @return this
      */
     Json keyValues(String name, List<KeyValue> kvs) {
         if (!kvs.isEmpty()) {

@@ -18,52 +18,26 @@ import org.apiguardian.api.API;
 public final class KvReports {
     private KvReports() {}
 
-    /**
-     * Returns the report of a response to a read.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of a response to a read. */
     public static Report of(RangeResponse response) {
         return new Range(response);
     }
 
-    /**
-     * Returns the report of a response to a put.
-     *
-     * @param response the response
-     * @return the report
-     */
     public static Report of(PutResponse response) {
         return new Put(response);
     }
 
-    /**
-     * Returns the report of a response to a deletion.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of a response to a deletion. */
     public static Report of(DeleteRangeResponse response) {
         return new Delete(response);
     }
 
-    /**
-     * Returns the report of a response to a transaction.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of a response to a transaction. */
     public static Report of(TxnResponse response) {
         return new Txn(response);
     }
 
-    /**
-     * Returns the report of events.
-     *
-     * @param response the response of a watch
-     * @return the report
-     */
+    /** Returns the report of events. */
     public static Report of(WatchResponse response) {
         return new Watch(response);
     }

@@ -21,12 +21,6 @@ import org.apiguardian.api.API;
 public final class LeaseReports {
     private LeaseReports() {}
 
-    /**
-     * Returns the report of a new lease.
-     *
-     * @param response the response
-     * @return the report
-     */
     public static Report of(LeaseGrantResponse response) {
         return new LeaseReport(response.header()) {
             @Override
@@ -49,23 +43,12 @@ public final class LeaseReports {
         };
     }
 
-    /**
-     * Returns the report of a revoked lease.
-     *
-     * @param id lease id
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of a revoked lease. */
     public static Report of(long id, LeaseRevokeResponse response) {
         return new HeaderReport(response.header(), "lease " + Numbers.hex16(id) + " revoked");
     }
 
-    /**
-     * Returns the report of a renewed lease.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of a renewed lease. */
     public static Report of(LeaseKeepAliveResponse response) {
         return new LeaseReport(response.header()) {
             @Override
@@ -92,20 +75,13 @@ public final class LeaseReports {
     /**
      * Returns the report of the remaining time of a lease.
      *
-     * @param response the response
      * @param keys whether the user has asked for the keys of the lease
-     * @return the report
      */
     public static Report of(LeaseTimeToLiveResponse response, boolean keys) {
         return new TimeToLive(response, keys);
     }
 
-    /**
-     * Returns the report of all leases.
-     *
-     * @param response the response
-     * @return the report
-     */
+    /** Returns the report of all leases. */
     public static Report of(LeaseLeasesResponse response) {
         return new LeaseReport(response.header()) {
             @Override

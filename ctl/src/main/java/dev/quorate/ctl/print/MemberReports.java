@@ -16,12 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class MemberReports {
     private MemberReports() {}
 
-    /**
-     * Returns the report of the list of members.
-     *
-     * @param response the response
-     * @return the report
-     */
     public static Report list(MemberListResponse response) {
         return new Report() {
             @Override
@@ -67,12 +61,6 @@ public final class MemberReports {
         };
     }
 
-    /**
-     * Returns the report of an added member.
-     *
-     * @param response the response
-     * @return the report
-     */
     public static Report added(MemberAddResponse response) {
         return new Report() {
             @Override
@@ -97,10 +85,7 @@ public final class MemberReports {
     /**
      * Returns the report of a removed, updated or promoted member.
      *
-     * @param id id of the member
      * @param change the change, such as {@code removed from}
-     * @param response the response
-     * @return the report
      */
     public static Report changed(long id, String change, MemberListResponse response) {
         return new Report() {

@@ -8,7 +8,6 @@ import dev.quorate.ctl.io.Output;
 /**
  * Writer of plain lines.
  *
- * @param out target
  * @param err stream for error messages
  * @param hex whether keys and values are hexadecimal
  * @param valuesOnly whether keys are omitted

@@ -26,27 +26,18 @@ public final class Table {
      * Adds a row.
      *
      * @param cells one text per column
-     * @return this
      */
     public Table row(String... cells) {
         rows.add(List.of(cells));
         return this;
     }
 
-    /**
-     * Writes each row as a line with commas between the cells, without titles.
-     *
-     * @param out target
-     */
+    /** Writes each row as a line with commas between the cells, without titles. */
     public void writeLines(Output out) {
         rows.forEach(row -> out.println(String.join(", ", row)));
     }
 
-    /**
-     * Writes the table with borders. Titles are centered, cells are aligned to the right.
-     *
-     * @param out target
-     */
+    /** Writes the table with borders. Titles are centered, cells are aligned to the right. */
     public void writeBoxed(Output out) {
         int[] widths = new int[titles.size()];
         List<String> shown = titles.stream()

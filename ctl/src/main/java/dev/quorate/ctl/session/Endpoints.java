@@ -23,7 +23,6 @@ public final class Endpoints {
     /**
      * Returns the endpoints that a command addresses one by one.
      *
-     * @param session the session
      * @param arguments flags of the command
      * @return the endpoints of the user, or those of all members
      */

@@ -15,7 +15,6 @@ public final class Ids {
      *
      * @param text hexadecimal digits
      * @param subject start of the message if they are malformed, such as {@code bad lease ID}
-     * @return the id
      */
     public static long lease(String text, String subject) {
         try {
@@ -29,7 +28,6 @@ public final class Ids {
      * Parses the id of a member.
      *
      * @param text hexadecimal digits
-     * @return the id
      */
     public static long member(String text) {
         try {

@@ -46,20 +46,11 @@ public final class Session {
         return new Session(console, merged, settings, display);
     }
 
-    /**
-     * Returns the output.
-     *
-     * @return the display
-     */
+    /** Returns the output. */
     public Display display() {
         return display;
     }
 
-    /**
-     * Returns the settings of the client.
-     *
-     * @return the settings
-     */
     public ClientSettings settings() {
         return settings;
     }
@@ -73,11 +64,7 @@ public final class Session {
         return settings.endpoints();
     }
 
-    /**
-     * Returns the time limit of a command that starts now.
-     *
-     * @return the deadline
-     */
+    /** Returns the time limit of a command that starts now. */
     public Deadline commandDeadline() {
         return Deadline.after(console.timer(), arguments.nanos("command-timeout"));
     }
@@ -94,7 +81,6 @@ public final class Session {
     /**
      * Creates a client without a time limit.
      *
-     * @return the client
      * @throws ExitException if a certificate cannot be read or the authentication fails
      */
     public Client client() {
@@ -104,7 +90,6 @@ public final class Session {
     /**
      * Creates a client with the time limit of the command.
      *
-     * @return the client
      * @throws ExitException if a certificate cannot be read or the authentication fails
      */
     public Client timedClient() {
@@ -125,8 +110,6 @@ public final class Session {
     /**
      * Creates a client without a time limit for other settings.
      *
-     * @param other the settings
-     * @return the client
      * @throws ExitException if a certificate cannot be read or the authentication fails
      */
     public Client client(ClientSettings other) {
@@ -150,7 +133,6 @@ public final class Session {
      * @param password password if it is given separately
      * @param prompt text that asks for a missing password
      * @param console streams
-     * @return the credentials
      */
     public static RemoteSettings.Credentials credentials(String user, String password, String prompt, Console console) {
         return SettingsReader.credentials(user, password, prompt, console);

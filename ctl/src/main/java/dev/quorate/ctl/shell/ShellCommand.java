@@ -32,7 +32,6 @@ public final class ShellCommand {
      * Creates the command.
      *
      * @param root creates the commands that the shell runs
-     * @return the command
      */
     public static Command create(Supplier<Command> root) {
         return new Command("shell", "Runs many commands, one per line")

@@ -16,9 +16,7 @@ public final class Numbers {
     /**
      * Parses a signed integer of 64 bits.
      *
-     * @param text the text
      * @param base 10, 16, or 0 for a literal of Go such as {@code 0x10}
-     * @return the number
      * @throws IllegalArgumentException if it is malformed or out of range; the message has the text of Go
      */
     public static long signed(String text, int base) {
@@ -28,9 +26,7 @@ public final class Numbers {
     /**
      * Parses an unsigned integer of 64 bits.
      *
-     * @param text the text
      * @param base 10, 16, or 0 for a literal of Go
-     * @return the number, unsigned
      * @throws IllegalArgumentException if it is malformed or out of range; the message has the text of Go
      */
     public static long unsigned(String text, int base) {
@@ -49,7 +45,6 @@ public final class Numbers {
     /**
      * Writes an id as 16 hexadecimal digits.
      *
-     * @param id the id
      * @return the digits, with leading zeros
      */
     public static String hex16(long id) {

@@ -14,22 +14,12 @@ public final class Quoted {
 
     private Quoted() {}
 
-    /**
-     * Quotes text.
-     *
-     * @param text the text
-     * @return the text in quotes
-     */
+    /** Quotes text. */
     public static String of(String text) {
         return of(Bytes.utf8(text));
     }
 
-    /**
-     * Quotes bytes. Printable characters in UTF-8 stay as they are.
-     *
-     * @param bytes the bytes
-     * @return the text in quotes
-     */
+    /** Quotes bytes. Printable characters in UTF-8 stay as they are. */
     public static String of(Bytes bytes) {
         StringBuilder out = new StringBuilder(bytes.length() + 2).append('"');
         int at = 0;

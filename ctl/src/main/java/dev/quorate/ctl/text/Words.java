@@ -61,7 +61,6 @@ public final class Words {
      * Splits a text at line breaks, except in single quotes and after a backslash.
      *
      * @param text raw text
-     * @return lines for {@link #split(String)}
      */
     public static List<String> lines(String text) {
         List<String> lines = new ArrayList<>();
@@ -84,7 +83,6 @@ public final class Words {
     /**
      * Returns the end of a word.
      *
-     * @param line the line
      * @param start an index in the word
      * @return index of the next white space, or the length of the line
      */

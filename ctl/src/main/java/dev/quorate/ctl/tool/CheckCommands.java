@@ -35,7 +35,6 @@ final class CheckCommands {
     /**
      * Workload of a check.
      *
-     * @param clients number of clients
      * @param perSecond writes per second of the performance check
      * @param keys number of keys of the memory check
      */

@@ -56,7 +56,6 @@ public final class CompletionCommand {
      * Creates the command.
      *
      * @param program name of the program that the script completes
-     * @return the command
      */
     public static Command create(String program) {
         return new Command("completion [bash|zsh|fish|powershell]", "Prints a script that completes command lines")

@@ -18,11 +18,7 @@ import org.apiguardian.api.API;
 public final class ToolCommands {
     private ToolCommands() {}
 
-    /**
-     * Creates the commands that put load on a cluster.
-     *
-     * @return the commands
-     */
+    /** Creates the commands that put load on a cluster. */
     public static List<Command> load() {
         return List.of(MirrorCommand.create(), CheckCommands.create());
     }
@@ -31,7 +27,6 @@ public final class ToolCommands {
      * Creates the command that prints versions.
      *
      * @param program name of the program
-     * @return the command
      */
     public static Command version(String program) {
         return new Command("version", "Prints the version of " + program).runs((arguments, console) -> {
@@ -42,11 +37,7 @@ public final class ToolCommands {
         });
     }
 
-    /**
-     * Creates the command that lists the flags of all commands.
-     *
-     * @return the command
-     */
+    /** Creates the command that lists the flags of all commands. */
     public static Command options() {
         return new Command("options", "Lists the flags that all commands accept").runs(ToolCommands::printOptions);
     }

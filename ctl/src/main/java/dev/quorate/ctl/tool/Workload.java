@@ -47,7 +47,6 @@ final class Workload {
     /**
      * Results.
      *
-     * @param perSecond requests per second
      * @param slowest longest duration of a request, in seconds
      * @param deviation standard deviation of the durations, in seconds
      * @param errors number of failures by text
@@ -57,8 +56,6 @@ final class Workload {
     /**
      * Writes keys until their number is reached.
      *
-     * @param clients the clients
-     * @param requests number of keys
      * @param perSecond limit of the rate; 0 for none
      */
     Results run(List<Client> clients, long requests, int perSecond, Progress progress) {

@@ -54,7 +54,6 @@ public final class WarmUp {
      * Sends requests for a limited time. A failure is only logged, since the server works without warm-up.
      *
      * @param millis duration; 0 disables the warm-up
-     * @return number of responses
      */
     public static long run(long millis) {
         if (millis <= 0) {

@@ -20,8 +20,6 @@ public interface LiveTarget {
     /**
      * Key to store.
      *
-     * @param key the key
-     * @param value the value
      * @param ttlSeconds TTL of the key; 0 for none
      */
     record Put(Bytes key, Bytes value, long ttlSeconds) {}

@@ -17,7 +17,6 @@ public final class DamagedDataException extends RuntimeException {
     /**
      * Creates the exception for a damaged file.
      *
-     * @param file the file
      * @param offset offset of the damage, or of the smallest part that has a checksum
      * @param problem description of the damage
      */

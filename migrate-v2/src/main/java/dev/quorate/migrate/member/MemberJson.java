@@ -11,9 +11,7 @@ import java.util.List;
 /**
  * Description of a member in the log and in the store. Each place has only some of the fields.
  *
- * @param name member name
  * @param peerUrls URLs for other members
- * @param clientUrls URLs for clients
  * @param learner whether the member is a learner
  * @param promote whether a configuration change promotes it to a voter
  */

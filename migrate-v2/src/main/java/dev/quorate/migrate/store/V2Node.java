@@ -101,20 +101,12 @@ public final class V2Node {
         return name;
     }
 
-    /**
-     * Returns the index of the creation.
-     *
-     * @return the index
-     */
+    /** Returns the index of the creation. */
     public long createdIndex() {
         return createdIndex;
     }
 
-    /**
-     * Returns the index of the last change.
-     *
-     * @return the index
-     */
+    /** Returns the index of the last change. */
     public long modifiedIndex() {
         return modifiedIndex;
     }

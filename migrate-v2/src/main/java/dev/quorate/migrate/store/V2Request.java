@@ -26,8 +26,6 @@ public final class V2Request {
     /**
      * Decodes a request.
      *
-     * @param message the message
-     * @return the request
      * @throws dev.quorate.api.bytes.MalformedProtoException if the message is malformed
      */
     public static V2Request decode(Bytes message) {
@@ -86,7 +84,6 @@ public final class V2Request {
     /**
      * Applies the request.
      *
-     * @param store the store
      * @throws IllegalArgumentException if the method is unknown
      */
     public void applyTo(V2Store store) {

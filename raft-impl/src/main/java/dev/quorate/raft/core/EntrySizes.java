@@ -55,7 +55,6 @@ final class EntrySizes {
     /**
      * Returns the longest prefix of a list within a size limit, but at least the first entry.
      *
-     * @param entries the entries
      * @param termBefore term of the entry before them, negative if it is unknown
      * @param bytesMax limit of the encoded size
      * @return the entries that fit

@@ -42,11 +42,7 @@ public final class EntryWindow {
         return firstIndex;
     }
 
-    /**
-     * Returns the index after the last entry.
-     *
-     * @return the index
-     */
+    /** Returns the index after the last entry. */
     public long endIndexExclusive() {
         return firstIndex + count;
     }
@@ -64,7 +60,6 @@ public final class EntryWindow {
      * Returns an entry.
      *
      * @param index its index, which must be within the window
-     * @return the entry
      */
     public Entry get(long index) {
         check(index, index + 1);
@@ -132,7 +127,6 @@ public final class EntryWindow {
      *
      * @param from first index
      * @param endExclusive index after the last entry
-     * @return the entries
      */
     public List<Entry> slice(long from, long endExclusive) {
         check(from, endExclusive);
@@ -145,7 +139,6 @@ public final class EntryWindow {
      * @param from first index
      * @param endExclusive index after the last entry
      * @param bytesMax limit of the encoded size
-     * @return the entries
      */
     public List<Entry> slice(long from, long endExclusive, long bytesMax) {
         long termBefore = from > firstIndex ? get(from - 1).term() : -1;

@@ -26,11 +26,7 @@ public interface LogStorage {
     /** Returned instead of a term if the entry is after the end of the log. */
     long UNAVAILABLE = -2;
 
-    /**
-     * Returns the hard state at the start.
-     *
-     * @return the hard state
-     */
+    /** Returns the hard state at the start. */
     HardState hardState();
 
     /**
@@ -47,17 +43,12 @@ public interface LogStorage {
      */
     long firstIndex();
 
-    /**
-     * Returns the index of the last entry.
-     *
-     * @return the index
-     */
+    /** Returns the index of the last entry. */
     long lastIndex();
 
     /**
      * Returns the term of an entry. The term of the entry before {@link #firstIndex} is available too.
      *
-     * @param index index of the entry
      * @return its term, {@link #COMPACTED} or {@link #UNAVAILABLE}
      */
     long term(long index);

@@ -95,7 +95,6 @@ public final class RaftCore {
     /**
      * Handles a message from another member, or from the log or the state machine of this member.
      *
-     * @param message the message
      * @return whether it was accepted
      */
     public StepResult step(Message message) {
@@ -155,7 +154,6 @@ public final class RaftCore {
     /**
      * Proposes a configuration change.
      *
-     * @param change the change
      * @return whether it was appended or forwarded to the leader. The leader replaces a change that it cannot accept
      *     now by an empty entry
      */
@@ -166,7 +164,6 @@ public final class RaftCore {
     /**
      * Proposes a configuration change.
      *
-     * @param change the change
      * @return whether it was appended or forwarded to the leader. The leader replaces a change that it cannot accept
      *     now by an empty entry
      */
@@ -184,9 +181,6 @@ public final class RaftCore {
      * Applies a committed configuration change. The driver calls this when it applies the entry, before it acknowledges
      * the entry. It must not call this if the server rejects the change, nor for entries that precede a snapshot that
      * was handed out: the configuration of the snapshot is already in force.
-     *
-     * @param change the change
-     * @return the new configuration
      */
     public ConfState applyConfChange(ConfChangeV2 change) {
         return membership.apply(change);
@@ -225,11 +219,7 @@ public final class RaftCore {
         handle(Message.of(MessageType.FORGET_LEADER).build());
     }
 
-    /**
-     * Reports that messages to a member were lost.
-     *
-     * @param id the member
-     */
+    /** Reports that messages to a member were lost. */
     public void reportUnreachable(long id) {
         handle(Message.of(MessageType.UNREACHABLE).from(id).build());
     }
@@ -269,11 +259,7 @@ public final class RaftCore {
         }
     }
 
-    /**
-     * Returns the role of this member.
-     *
-     * @return the role
-     */
+    /** Returns the role of this member. */
     public Role role() {
         return state.role();
     }
@@ -287,38 +273,20 @@ public final class RaftCore {
         return state.leader();
     }
 
-    /**
-     * Returns the current term.
-     *
-     * @return the term
-     */
+    /** Returns the current term. */
     public long term() {
         return state.term();
     }
 
-    /**
-     * Returns the index of the last entry.
-     *
-     * @return the index
-     */
+    /** Returns the index of the last entry. */
     public long lastIndex() {
         return state.log().lastIndex();
     }
 
-    /**
-     * Returns the commit index.
-     *
-     * @return the index
-     */
     public long commitIndex() {
         return state.log().committed();
     }
 
-    /**
-     * Returns the applied index.
-     *
-     * @return the index
-     */
     public long appliedIndex() {
         return state.log().applied();
     }

@@ -67,7 +67,6 @@ public record RaftSettings(
      * limits.
      *
      * @param nodeId id of this member
-     * @return the builder
      */
     public static Builder of(long nodeId) {
         return new Builder(nodeId);
@@ -95,155 +94,85 @@ public record RaftSettings(
             this.nodeId = nodeId;
         }
 
-        /**
-         * Sets {@link RaftSettings#electionTicks}.
-         *
-         * @param electionTicks ticks
-         * @return this
-         */
+        /** Sets {@link RaftSettings#electionTicks}. */
         public Builder electionTicks(int electionTicks) {
             this.electionTicks = electionTicks;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#heartbeatTicks}.
-         *
-         * @param heartbeatTicks ticks
-         * @return this
-         */
+        /** Sets {@link RaftSettings#heartbeatTicks}. */
         public Builder heartbeatTicks(int heartbeatTicks) {
             this.heartbeatTicks = heartbeatTicks;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#messageBytesMax}.
-         *
-         * @param messageBytesMax bytes
-         * @return this
-         */
+        /** Sets {@link RaftSettings#messageBytesMax}. */
         public Builder messageBytesMax(long messageBytesMax) {
             this.messageBytesMax = messageBytesMax;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#applyBytesMax}.
-         *
-         * @param applyBytesMax bytes
-         * @return this
-         */
+        /** Sets {@link RaftSettings#applyBytesMax}. */
         public Builder applyBytesMax(long applyBytesMax) {
             this.applyBytesMax = applyBytesMax;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#uncommittedBytesMax}.
-         *
-         * @param uncommittedBytesMax bytes
-         * @return this
-         */
+        /** Sets {@link RaftSettings#uncommittedBytesMax}. */
         public Builder uncommittedBytesMax(long uncommittedBytesMax) {
             this.uncommittedBytesMax = uncommittedBytesMax;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#inflightMessagesMax}.
-         *
-         * @param inflightMessagesMax messages
-         * @return this
-         */
+        /** Sets {@link RaftSettings#inflightMessagesMax}. */
         public Builder inflightMessagesMax(int inflightMessagesMax) {
             this.inflightMessagesMax = inflightMessagesMax;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#inflightBytesMax}.
-         *
-         * @param inflightBytesMax bytes
-         * @return this
-         */
+        /** Sets {@link RaftSettings#inflightBytesMax}. */
         public Builder inflightBytesMax(long inflightBytesMax) {
             this.inflightBytesMax = inflightBytesMax;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#checkQuorum}.
-         *
-         * @param checkQuorum whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#checkQuorum}. */
         public Builder checkQuorum(boolean checkQuorum) {
             this.checkQuorum = checkQuorum;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#preVote}.
-         *
-         * @param preVote whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#preVote}. */
         public Builder preVote(boolean preVote) {
             this.preVote = preVote;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#leaseReads}.
-         *
-         * @param leaseReads whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#leaseReads}. */
         public Builder leaseReads(boolean leaseReads) {
             this.leaseReads = leaseReads;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#pairReads}.
-         *
-         * @param pairReads whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#pairReads}. */
         public Builder pairReads(boolean pairReads) {
             this.pairReads = pairReads;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#validateConfChanges}.
-         *
-         * @param validateConfChanges whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#validateConfChanges}. */
         public Builder validateConfChanges(boolean validateConfChanges) {
             this.validateConfChanges = validateConfChanges;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#stepDownOnRemoval}.
-         *
-         * @param stepDownOnRemoval whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#stepDownOnRemoval}. */
         public Builder stepDownOnRemoval(boolean stepDownOnRemoval) {
             this.stepDownOnRemoval = stepDownOnRemoval;
             return this;
         }
 
-        /**
-         * Sets {@link RaftSettings#asyncStorage}.
-         *
-         * @param asyncStorage whether it is enabled
-         * @return this
-         */
+        /** Sets {@link RaftSettings#asyncStorage}. */
         public Builder asyncStorage(boolean asyncStorage) {
             this.asyncStorage = asyncStorage;
             return this;
@@ -252,7 +181,6 @@ public record RaftSettings(
         /**
          * Creates the settings.
          *
-         * @return the settings
          * @throws IllegalArgumentException if a value is invalid or contradicts another one
          */
         public RaftSettings build() {

@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param softState leader and role, null if they have not changed
  * @param hardState term, vote and commit index, null if they have not changed
  * @param readStates confirmed read index requests
- * @param entries entries to persist
  * @param snapshot snapshot to install, which replaces the log and the state machine; null if there is none
- * @param committedEntries entries to apply
- * @param messages messages to send
  * @param mustSync whether the write has to be durable, since entries, term or vote have changed. A new commit index
  *     alone may be lost in a crash
  */
@@ -56,9 +53,6 @@ public record Ready(
     /**
      * A confirmed read index request. Once the entry is applied here, a read returns everything that was committed when
      * the request was made.
-     *
-     * @param index the read index
-     * @param context the context of the request
      */
     public record ReadState(long index, Bytes context) {}
 }

@@ -63,7 +63,6 @@ public interface TraceListener {
      *
      * <p>Source: etcd-io/raft v3.7.0, {@code state_trace.go}.
      *
-     * @param kind type of the event
      * @param nodeId id of this member
      * @param role current role
      * @param state current term, vote and commit index
@@ -88,11 +87,7 @@ public interface TraceListener {
     /** No listener. Events are not created. */
     TraceListener NONE = event -> {};
 
-    /**
-     * Called for each event.
-     *
-     * @param event the event
-     */
+    /** Called for each event. */
     void on(Event event);
 
     /** Returns whether events of a type are created. Called for each message, so it must be fast. */

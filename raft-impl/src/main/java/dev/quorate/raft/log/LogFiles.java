@@ -31,7 +31,6 @@ public interface LogFiles {
     /**
      * Creates a file of zeroes and makes it durable with its full length. Replaces an existing file.
      *
-     * @param name name of the file
      * @param size its length, a multiple of {@link #ALIGNMENT}
      * @return the file, open for writing
      * @throws IOException if it cannot be created, for example on a full disk
@@ -41,8 +40,6 @@ public interface LogFiles {
     /**
      * Opens a file for writing and locks it against other processes.
      *
-     * @param name name of the file
-     * @return the file
      * @throws IOException if it cannot be opened, or another process has locked it
      */
     LogFile open(String name) throws IOException;
@@ -51,7 +48,6 @@ public interface LogFiles {
      * Makes the present content of a file and its name durable. A killed process may have ended between a write and its
      * fsync.
      *
-     * @param name name of the file
      * @throws IOException if the fsync fails
      */
     void sync(String name) throws IOException;
@@ -59,8 +55,6 @@ public interface LogFiles {
     /**
      * Writes a small file atomically and makes it durable.
      *
-     * @param name name of the file
-     * @param content its content
      * @throws IOException if it cannot be written
      */
     void write(String name, byte[] content) throws IOException;
@@ -75,7 +69,6 @@ public interface LogFiles {
      * Renames a file and makes the new name durable.
      *
      * @param from the old name
-     * @param to the new name
      * @throws IOException if it cannot be renamed
      */
     void rename(String from, String to) throws IOException;
@@ -83,7 +76,6 @@ public interface LogFiles {
     /**
      * Returns the length of a file.
      *
-     * @param name name of the file
      * @return its length in bytes
      * @throws IOException if the length is not available
      */
@@ -92,8 +84,6 @@ public interface LogFiles {
     /**
      * Truncates a file and makes the new length durable.
      *
-     * @param name name of the file
-     * @param size the new length
      * @throws IOException if it cannot be truncated
      */
     void truncate(String name, long size) throws IOException;

@@ -12,7 +12,6 @@ import org.apiguardian.api.API;
 /** Log of a member without persistence. Discards all writes. */
 @API(status = API.Status.INTERNAL)
 public final class MemoryLog implements RaftLog {
-    /** Creates the log. */
     public MemoryLog() {}
 
     @Override

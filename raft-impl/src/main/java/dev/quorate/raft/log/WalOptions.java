@@ -43,7 +43,6 @@ public record WalOptions(
      * @param folder directory of the WAL files
      * @param snapshotFolder directory of the {@code .snap} files
      * @param membership content for {@code .snap} files
-     * @return the options
      */
     public static WalOptions of(Path folder, Path snapshotFolder, Bytes membership) {
         return new WalOptions(

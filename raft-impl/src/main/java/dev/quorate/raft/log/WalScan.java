@@ -47,7 +47,6 @@ final class WalScan {
     /**
      * Reads a log.
      *
-     * @param files the files of the log
      * @param applied applied index of storage, 0 for none
      * @param keptBytes size limit of the applied entries to return
      * @param usable whether the reader can start at a snapshot

@@ -44,7 +44,6 @@ public record LogLimits(
      * @param catchUpEntries number of applied entries to keep for slow followers. If it is below etcd's default, it is
      *     an upper limit too
      * @param shareBytes share of the memory budget for entries
-     * @return the limits
      */
     public static LogLimits of(long snapshotEntries, long catchUpEntries, long shareBytes) {
         return new LogLimits(

@@ -53,7 +53,6 @@ final class LogStage {
     /**
      * Creates the stage.
      *
-     * @param log the log
      * @param config provides the member id
      * @param state the hard state at the start
      * @param workers creates the thread

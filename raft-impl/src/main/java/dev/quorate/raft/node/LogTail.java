@@ -91,7 +91,6 @@ final class LogTail implements LogStorage {
     /**
      * Records the applied index, and drops applied entries that are not needed.
      *
-     * @param index the applied index
      * @param needed first entry that followers may need
      * @param bytesMin entries before {@code needed} are kept too while the total size is not above this
      * @param bytesMax entries from {@code needed} on are dropped too while the total size is above this

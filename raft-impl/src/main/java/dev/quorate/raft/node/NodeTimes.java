@@ -20,11 +20,8 @@ public record NodeTimes(
      * Returns times for the given heartbeat interval and election timeout. The request timeout is that of etcd: 5
      * seconds plus two election timeouts.
      *
-     * @param heartbeatMillis heartbeat interval
-     * @param electionMillis election timeout
      * @param preVote whether a candidate requests pre-votes before it enters a new term
      * @param electionTickAdvance whether the first election timeout is shortened once a majority is connected
-     * @return the times
      */
     public static NodeTimes of(
             long heartbeatMillis, long electionMillis, boolean preVote, boolean electionTickAdvance) {

@@ -78,7 +78,6 @@ final class SnapshotTrigger {
     /**
      * Called after each applied batch. Queries the durable index if a snapshot may be due.
      *
-     * @param index the applied index
      * @param batchBytes size of the batch
      */
     void applied(long index, long batchBytes) {

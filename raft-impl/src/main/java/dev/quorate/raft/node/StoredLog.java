@@ -11,7 +11,6 @@ import org.apiguardian.api.API;
  * Contents of the log at the start of a node. The node does not keep this object, so that the entries can be
  * garbage-collected.
  *
- * @param state the hard state
  * @param snapshot the last snapshot that the log has recorded
  * @param entries contiguous entries after the snapshot; those before the applied index may be missing
  */

@@ -13,7 +13,6 @@ import org.apiguardian.api.API;
  * {@code raftpb.ConfChange}.
  *
  * @param id request id, 0 for none
- * @param type type of the change
  * @param nodeId member id, unsigned
  * @param context description of the member by the server; opaque to Raft
  */
@@ -65,7 +64,6 @@ public record ConfChange(long id, Type type, long nodeId, Bytes context) {
      * Decodes a change.
      *
      * @param encoded a {@code raftpb.ConfChange}
-     * @return the change
      * @throws MalformedProtoException if the bytes are malformed
      */
     public static ConfChange decode(Bytes encoded) {

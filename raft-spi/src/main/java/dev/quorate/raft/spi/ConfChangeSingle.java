@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * One step of a {@link ConfChangeV2}, encoded as {@code raftpb.ConfChangeSingle}.
  *
- * @param type type of the change
  * @param nodeId member id, unsigned; 0 if the step was rejected and has no effect
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -42,29 +42,17 @@ public record ConfChangeV2(Transition transition, List<ConfChangeSingle> changes
         changes = List.copyOf(changes);
     }
 
-    /**
-     * Returns whether this change leaves a joint configuration.
-     *
-     * @return true if so
-     */
+    /** Returns whether this change leaves a joint configuration. */
     public boolean leavesJoint() {
         return transition == Transition.AUTO && changes.isEmpty();
     }
 
-    /**
-     * Returns whether this change enters a joint configuration.
-     *
-     * @return true if so
-     */
+    /** Returns whether this change enters a joint configuration. */
     public boolean entersJoint() {
         return transition != Transition.AUTO || changes.size() > 1;
     }
 
-    /**
-     * Returns whether the leader leaves the joint configuration of this change automatically.
-     *
-     * @return true if so
-     */
+    /** Returns whether the leader leaves the joint configuration of this change automatically. */
     public boolean autoLeave() {
         return transition != Transition.JOINT_EXPLICIT;
     }
@@ -89,7 +77,6 @@ public record ConfChangeV2(Transition transition, List<ConfChangeSingle> changes
      * Decodes a change.
      *
      * @param encoded a {@code raftpb.ConfChangeV2}
-     * @return the change
      * @throws MalformedProtoException if the bytes are malformed
      */
     public static ConfChangeV2 decode(Bytes encoded) {

@@ -15,7 +15,6 @@ import org.apiguardian.api.API;
  * <p>The last three components are empty or false unless the configuration is joint.
  *
  * @param voters voters; in a joint configuration, those of the new configuration
- * @param learners learners
  * @param votersOutgoing voters of the old configuration
  * @param learnersNext voters of the old configuration that become learners in the new one
  * @param autoLeave whether the leader leaves the joint configuration automatically
@@ -34,13 +33,7 @@ public record ConfState(
         learnersNext = List.copyOf(learnersNext);
     }
 
-    /**
-     * Returns a configuration that is not joint.
-     *
-     * @param voters voters
-     * @param learners learners
-     * @return the configuration
-     */
+    /** Returns a configuration that is not joint. */
     public static ConfState of(List<Long> voters, List<Long> learners) {
         return new ConfState(voters, learners, List.of(), List.of(), false);
     }
@@ -48,7 +41,6 @@ public record ConfState(
     /**
      * Compares two configurations without regard to the order of ids.
      *
-     * @param other the other configuration
      * @return true if they are equivalent
      */
     public boolean isEquivalent(ConfState other) {
@@ -81,7 +73,6 @@ public record ConfState(
      * Decodes a configuration.
      *
      * @param encoded a {@code raftpb.ConfState}
-     * @return the configuration
      * @throws MalformedProtoException if the bytes are malformed
      */
     public static ConfState decode(Bytes encoded) {

@@ -17,11 +17,7 @@ public interface Consensus extends AutoCloseable {
     /** Notified when a proposal was dropped and will never be committed. Called on any thread; must not block. */
     @FunctionalInterface
     interface DropListener {
-        /**
-         * Called when the proposal was dropped. Not called if its outcome is unknown.
-         *
-         * @param reason the reason
-         */
+        /** Called when the proposal was dropped. Not called if its outcome is unknown. */
         void dropped(DropReason reason);
     }
 
@@ -48,11 +44,7 @@ public interface Consensus extends AutoCloseable {
          */
         void confirmed(long index);
 
-        /**
-         * Called when the read could not be confirmed.
-         *
-         * @param reason the reason
-         */
+        /** Called when the read could not be confirmed. */
         void failed(DropReason reason);
     }
 
@@ -106,7 +98,6 @@ public interface Consensus extends AutoCloseable {
      * still reject it. If Raft cannot apply the change at present, the state machine receives an entry without data
      * instead.
      *
-     * @param change the change
      * @param listener called if the change is dropped
      */
     void changeMembership(ConfChange change, DropListener listener);
@@ -114,8 +105,6 @@ public interface Consensus extends AutoCloseable {
     /**
      * Transfers leadership, or asks the leader to do so. The attempt ends after an election timeout; {@link #status}
      * shows whether it has succeeded.
-     *
-     * @param memberId id of the new leader
      */
     void transferLeadership(long memberId);
 

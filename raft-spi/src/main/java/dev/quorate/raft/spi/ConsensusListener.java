@@ -10,11 +10,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public interface ConsensusListener {
-    /**
-     * Called when leader or term have changed. One call at a time, in order.
-     *
-     * @param status the new status
-     */
+    /** Called when leader or term have changed. One call at a time, in order. */
     void leaderChanged(ConsensusStatus status);
 
     /** Called when another member reports that this member was removed from the cluster. This member must stop. */

@@ -6,7 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Raft status of this member.
  *
- * @param memberId id of this member
  * @param leaderId id of the leader, 0 if unknown
  * @param term current term
  * @param lastIndex last entry in the log
@@ -16,11 +15,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public record ConsensusStatus(
         long memberId, long leaderId, long term, long lastIndex, long commitIndex, long appliedIndex) {
-    /**
-     * Returns whether this member is the leader.
-     *
-     * @return true if so
-     */
+    /** Returns whether this member is the leader. */
     public boolean isLeader() {
         return leaderId == memberId && leaderId != 0;
     }

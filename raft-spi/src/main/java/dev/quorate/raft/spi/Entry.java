@@ -9,7 +9,6 @@ import org.apiguardian.api.API;
  *
  * @param term term of the leader that has created it
  * @param index position in the log, starting at 1
- * @param type type of the data
  * @param data the command, opaque to Raft; empty in the first entry of a new leader
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -28,11 +28,7 @@ import org.apiguardian.api.API;
 public final class GuardedReceiver implements PeerTransport.Receiver {
     private final PeerTransport.Receiver receiver;
 
-    /**
-     * Wraps a receiver.
-     *
-     * @param receiver the receiver
-     */
+    /** Wraps a receiver. */
     public GuardedReceiver(PeerTransport.Receiver receiver) {
         this.receiver = receiver;
     }
@@ -40,7 +36,6 @@ public final class GuardedReceiver implements PeerTransport.Receiver {
     /**
      * Returns whether an error means that direct memory for connection buffers is exhausted. The heap is not affected.
      *
-     * @param failure the failure
      * @return true for the errors of the JDK and of Netty
      */
     public static boolean isOutOfDirectMemory(Throwable failure) {

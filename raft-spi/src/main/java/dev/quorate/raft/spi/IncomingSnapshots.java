@@ -26,11 +26,7 @@ public final class IncomingSnapshots {
 
     /** A transfer. Methods are called on any thread and must not block. */
     public interface Transfer {
-        /**
-         * Returns the amount of received data.
-         *
-         * @return bytes
-         */
+        /** Returns the amount of received data. */
         long receivedBytes();
 
         /**
@@ -85,7 +81,6 @@ public final class IncomingSnapshots {
      * Registers a transfer and aborts the previous one of the same sender.
      *
      * @param senderId member id of the sender
-     * @param transfer the transfer
      * @return false if there are too many transfers and this one was not registered
      */
     public synchronized boolean begin(long senderId, Transfer transfer) {

@@ -6,8 +6,6 @@ import org.apiguardian.api.API;
 /**
  * Replication progress of a member, as known to the leader.
  *
- * @param memberId member id
- * @param learner whether it is a learner
  * @param matchIndex last entry known to be identical in its log and in the leader's log
  * @param nextIndex next entry to send
  * @param state {@code StateProbe}, {@code StateReplicate} or {@code StateSnapshot}

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param logTerm term of the entry at {@code index}
  * @param index index of an entry; its meaning depends on the type
  * @param entries entries in order
- * @param commit commit index
  * @param snapshot the snapshot; null for none
  * @param reject whether the sender rejects a request
  * @param rejectHint highest index at which the logs may match
@@ -57,7 +56,6 @@ public record Message(
     /**
      * Returns whether an id is that of the log storage or the state machine.
      *
-     * @param id an id
      * @return false for members
      */
     public static boolean isStorage(long id) {
@@ -67,7 +65,6 @@ public record Message(
     /**
      * Returns a builder for a new message.
      *
-     * @param type type of the message
      * @return a builder without further fields
      */
     public static Builder of(MessageType type) {
@@ -116,12 +113,7 @@ public record Message(
             this.type = type;
         }
 
-        /**
-         * Sets {@link Message#type}.
-         *
-         * @param type type of the message
-         * @return this
-         */
+        /** Sets {@link Message#type}. */
         public Builder type(MessageType type) {
             this.type = type;
             return this;
@@ -131,7 +123,6 @@ public record Message(
          * Sets {@link Message#to}.
          *
          * @param to the receiver
-         * @return this
          */
         public Builder to(long to) {
             this.to = to;
@@ -142,7 +133,6 @@ public record Message(
          * Sets {@link Message#from}.
          *
          * @param from the sender
-         * @return this
          */
         public Builder from(long from) {
             this.from = from;
@@ -153,7 +143,6 @@ public record Message(
          * Sets {@link Message#term}.
          *
          * @param term term of the sender
-         * @return this
          */
         public Builder term(long term) {
             this.term = term;
@@ -164,7 +153,6 @@ public record Message(
          * Sets {@link Message#index}.
          *
          * @param index index of an entry
-         * @return this
          */
         public Builder index(long index) {
             this.index = index;
@@ -175,7 +163,6 @@ public record Message(
          * Sets {@link Message#entries}.
          *
          * @param entries entries in order
-         * @return this
          */
         public Builder entries(List<Entry> entries) {
             this.entries = entries;
@@ -186,7 +173,6 @@ public record Message(
          * Sets {@link Message#commit}.
          *
          * @param commit commit index
-         * @return this
          */
         public Builder commit(long commit) {
             this.commit = commit;
@@ -197,7 +183,6 @@ public record Message(
          * Sets {@link Message#snapshot}.
          *
          * @param snapshot the snapshot; null for none
-         * @return this
          */
         public Builder snapshot(@Nullable Snapshot snapshot) {
             this.snapshot = snapshot;
@@ -208,7 +193,6 @@ public record Message(
          * Sets {@link Message#reject}.
          *
          * @param reject whether the sender rejects a request
-         * @return this
          */
         public Builder reject(boolean reject) {
             this.reject = reject;
@@ -219,7 +203,6 @@ public record Message(
          * Sets {@link Message#rejectHint}.
          *
          * @param rejectHint highest index at which the logs may match
-         * @return this
          */
         public Builder rejectHint(long rejectHint) {
             this.rejectHint = rejectHint;
@@ -230,7 +213,6 @@ public record Message(
          * Sets {@link Message#context}.
          *
          * @param context opaque data that the response returns
-         * @return this
          */
         public Builder context(Bytes context) {
             this.context = context;
@@ -241,7 +223,6 @@ public record Message(
          * Sets {@link Message#vote}.
          *
          * @param vote vote of the sender
-         * @return this
          */
         public Builder vote(long vote) {
             this.vote = vote;
@@ -252,7 +233,6 @@ public record Message(
          * Sets {@link Message#responses}.
          *
          * @param responses messages to deliver when this one was processed
-         * @return this
          */
         public Builder responses(List<Message> responses) {
             this.responses = responses;
@@ -264,7 +244,6 @@ public record Message(
          *
          * @param logTerm term of the entry
          * @param index index of the entry
-         * @return this
          */
         public Builder at(long logTerm, long index) {
             this.logTerm = logTerm;
@@ -272,11 +251,7 @@ public record Message(
             return this;
         }
 
-        /**
-         * Returns the message.
-         *
-         * @return the message
-         */
+        /** Returns the message. */
         public Message build() {
             return new Message(
                     type,

@@ -27,7 +27,6 @@ public final class MessageBytes {
      * Writes a message.
      *
      * @param writer the target; receives the fields without a length prefix
-     * @param message the message
      */
     public static void write(ProtoWriter writer, Message message) {
         writer.varintAlways(1, message.type().ordinal())
@@ -64,7 +63,6 @@ public final class MessageBytes {
      * Writes an entry.
      *
      * @param writer the target; receives the fields without a length prefix
-     * @param entry the entry
      */
     public static void write(ProtoWriter writer, Entry entry) {
         writer.varintAlways(1, entry.type().ordinal())
@@ -76,7 +74,6 @@ public final class MessageBytes {
     /**
      * Returns the encoded length of an entry.
      *
-     * @param entry the entry
      * @return bytes
      */
     public static int entrySize(Entry entry) {

@@ -112,11 +112,7 @@ public enum MessageType {
         return LOCAL.contains(this);
     }
 
-    /**
-     * Returns whether this type is a response. Responses from non-members are ignored.
-     *
-     * @return true if so
-     */
+    /** Returns whether this type is a response. Responses from non-members are ignored. */
     public boolean isResponse() {
         return RESPONSES.contains(this);
     }

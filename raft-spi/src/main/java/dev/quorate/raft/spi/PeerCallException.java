@@ -35,11 +35,7 @@ public final class PeerCallException extends RuntimeException {
         this.reason = reason;
     }
 
-    /**
-     * Returns the reason of the failure.
-     *
-     * @return the reason
-     */
+    /** Returns the reason of the failure. */
     public Reason reason() {
         return reason;
     }

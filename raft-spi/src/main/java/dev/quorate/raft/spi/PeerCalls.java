@@ -23,7 +23,6 @@ public interface PeerCalls {
         /**
          * Serves a call. Called on any thread; must not block.
          *
-         * @param request the request
          * @return the response; fails with a {@link PeerCallException} if the call is rejected
          */
         CompletionStage<Bytes> answer(Bytes request);
@@ -32,9 +31,6 @@ public interface PeerCalls {
     /**
      * Calls another member.
      *
-     * @param memberId the member
-     * @param name name of the call
-     * @param request the request
      * @param timeoutNanos time limit for the response
      * @return the response; fails with a {@link PeerCallException}
      */

@@ -42,7 +42,6 @@ public interface PeerObserver {
     /**
      * Called when a member was connected or disconnected.
      *
-     * @param memberId the member
      * @param active whether it is connected now
      */
     default void active(long memberId, boolean active) {}
@@ -50,7 +49,6 @@ public interface PeerObserver {
     /**
      * Called when a member has answered a probe.
      *
-     * @param memberId the member
      * @param nanos round trip time
      */
     default void roundTrip(long memberId, long nanos) {}

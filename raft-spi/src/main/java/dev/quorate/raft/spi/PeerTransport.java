@@ -52,24 +52,17 @@ public interface PeerTransport extends AutoCloseable {
         /**
          * Called when a snapshot arrives. Returns after reading and saving the content, and may block.
          *
-         * @param message message of type {@link MessageType#SNAPSHOT}
          * @param state content of the snapshot; reading fails on transmission errors
          * @throws IOException if the content is incomplete or cannot be saved; reported to the sender
          */
         void receiveSnapshot(Message message, InputStream state) throws IOException;
 
-        /**
-         * Called when messages to a member were dropped. Called once per loss of the connection, not per message.
-         *
-         * @param memberId the member
-         */
+        /** Called when messages to a member were dropped. Called once per loss of the connection, not per message. */
         void unreachable(long memberId);
 
         /**
          * Called when all addresses of a previously connected member refuse connections, which usually means that its
          * process has ended. Called at most once per loss of the connection.
-         *
-         * @param memberId the member
          */
         default void refused(long memberId) {}
 
@@ -87,8 +80,6 @@ public interface PeerTransport extends AutoCloseable {
         /**
          * Called after an unrecoverable failure of the transport, such as a violated invariant or an {@link Error}.
          * This member must stop. Network failures are not reported here.
-         *
-         * @param cause the failure
          */
         default void failed(Throwable cause) {
             throw new IllegalStateException("the peer transport has failed", cause);
@@ -128,7 +119,6 @@ public interface PeerTransport extends AutoCloseable {
     /**
      * Adds a member or changes its addresses.
      *
-     * @param memberId id of another member
      * @param urls its addresses in the order in which they are tried
      */
     void addPeer(long memberId, List<String> urls);
@@ -152,7 +142,6 @@ public interface PeerTransport extends AutoCloseable {
     /**
      * Sends a snapshot. Other messages are not delayed by the transfer.
      *
-     * @param message message of type {@link MessageType#SNAPSHOT}
      * @param state content of the snapshot; closed by the transport
      */
     void sendSnapshot(Message message, SnapshotState state);
@@ -160,7 +149,6 @@ public interface PeerTransport extends AutoCloseable {
     /**
      * Returns how long a member has been connected.
      *
-     * @param memberId the member
      * @return nanoseconds; -1 if the member is unknown or not connected
      */
     long connectedNanos(long memberId);

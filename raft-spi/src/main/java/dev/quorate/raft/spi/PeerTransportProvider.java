@@ -23,7 +23,6 @@ public interface PeerTransportProvider {
      * Response to a call of a process that does not belong to a cluster yet.
      *
      * @param clusterId id of the responding member's cluster, unsigned
-     * @param body the response
      */
     record Answer(long clusterId, Bytes body) {}
 
@@ -47,7 +46,6 @@ public interface PeerTransportProvider {
      *
      * @param settings configuration
      * @param observer receives events for metrics
-     * @return the transport
      * @throws IllegalArgumentException if the settings are not supported; the message names the reason
      */
     Peers open(PeerSettings settings, PeerObserver observer);
@@ -55,9 +53,7 @@ public interface PeerTransportProvider {
     /**
      * Calls a member at a given address. Used by a process that does not belong to a cluster yet.
      *
-     * @param url address of the member
      * @param name name of the call, see {@link PeerCallNames}
-     * @param request the request
      * @param tls certificates; null for none
      * @param sockets options of the connection
      * @param timeoutNanos time limit for the response

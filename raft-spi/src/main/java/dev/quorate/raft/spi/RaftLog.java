@@ -32,7 +32,6 @@ public interface RaftLog extends AutoCloseable {
      * that must precede an entry, see {@link HardState#commitBefore}.
      *
      * @param entries entries without gaps; may be empty
-     * @param state the hard state
      * @throws java.io.UncheckedIOException if the disk has failed
      */
     void append(List<Entry> entries, HardState state);

@@ -7,7 +7,6 @@ import org.apiguardian.api.API;
  * Last entry that a snapshot or the storage includes. Encoded as {@code raftpb.SnapshotMetadata}.
  *
  * @param index index of the entry, 0 for none
- * @param term term of the entry
  * @param confState configuration at this entry
  */
 @API(status = API.Status.EXPERIMENTAL)

@@ -110,7 +110,6 @@ public final class Access implements KeyMemory.Permissions {
      * Executes a request after a check.
      *
      * @param rule throws {@link EtcdException} if the caller lacks a permission; not called if it needs none
-     * @param request the request
      */
     public <T> CompletableFuture<T> checked(
             BiConsumer<AuthState, Identity> rule, Supplier<CompletableFuture<T>> request) {
@@ -162,7 +161,6 @@ public final class Access implements KeyMemory.Permissions {
     /**
      * Checks the permissions for a read. Called when the read may start.
      *
-     * @param reader result of {@link #reader}
      * @return the argument for {@link #recheck}
      * @throws EtcdException if the caller lacks a permission
      */
@@ -178,7 +176,6 @@ public final class Access implements KeyMemory.Permissions {
      * Checks that permissions have not changed during a read. Otherwise the result could contain keys that were written
      * after the caller had lost a permission.
      *
-     * @param before result of {@link #check}
      * @throws EtcdException {@code AUTH_OLD_REVISION}
      */
     public void recheck(AuthState before) {

@@ -38,7 +38,6 @@ public record AccessControl(
         return new AccessControl(authenticator, new RequestRules(state.lessor()), replication, environment.audit());
     }
 
-    /** Returns the access of a caller. */
     public Access of(Caller caller) {
         return new Access(this, caller);
     }

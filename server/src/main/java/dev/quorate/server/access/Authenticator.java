@@ -101,11 +101,7 @@ public final class Authenticator {
         return identity;
     }
 
-    /**
-     * Returns whether the login that created a token may not be applied on this member yet.
-     *
-     * @param appliedIndex applied index of this member
-     */
+    /** Returns whether the login that created a token may not be applied on this member yet. */
     boolean mayBeTooEarly(Caller caller, long appliedIndex) {
         String token = caller.token();
         int point = signer == null ? token.lastIndexOf('.') : -1;

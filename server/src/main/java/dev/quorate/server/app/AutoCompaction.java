@@ -53,7 +53,6 @@ final class AutoCompaction {
      * @param revision returns the current revision
      * @param isLeader returns whether this member is the leader
      * @param compaction compacts up to a revision
-     * @param clock clock
      */
     AutoCompaction(
             MemberSettings.Retention retention,

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * @param support quota, compaction and statistics of keys
  * @param lessor leases
  * @param membership members and versions
- * @param alarms alarms
  * @param auth users and roles
  */
 @API(status = API.Status.INTERNAL)

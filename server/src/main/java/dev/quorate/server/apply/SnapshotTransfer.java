@@ -50,7 +50,6 @@ public final class SnapshotTransfer {
     /**
      * Creates the transfer.
      *
-     * @param state state of the member
      * @param environment provides clock, metrics and the snapshot format
      * @param received files of received snapshots
      * @param onInstalled called when a snapshot was installed, before reads see the new state

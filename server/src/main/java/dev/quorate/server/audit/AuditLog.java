@@ -63,7 +63,6 @@ public final class AuditLog implements Runnable {
      * Opens an audit log.
      *
      * @param target path of a file, to which lines are appended, or {@code stdout}
-     * @param clock the clock
      * @param metrics receives the number of dropped lines
      * @param memory pending lines may take an eighth of it
      * @return the log; the caller runs it on a thread of its own, and stops it
@@ -93,7 +92,6 @@ public final class AuditLog implements Runnable {
     /**
      * Adds a line for a watcher that was not created, if it was denied. Does not block.
      *
-     * @param caller the caller
      * @param users returns the user of a caller; empty if there is none or its token is not valid
      * @param range the watched keys
      * @param failure why it was not created

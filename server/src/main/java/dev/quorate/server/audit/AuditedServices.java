@@ -38,7 +38,6 @@ public final class AuditedServices implements Services, Delegate.Source {
      * @param services services for the program that embeds the member
      * @param log receives the lines
      * @param users returns the user of a caller; empty if there is none or its token is not valid
-     * @return the services
      */
     public static Services of(Services services, AuditLog log, Function<Caller, String> users) {
         return new AuditedServices(services, new CallAudit(log, Caller.TRUSTED, users));

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Records the calls of one caller. Thread-safe.
  *
  * @param log receives the lines
- * @param caller the caller
  * @param users returns the user of a caller; empty if there is none or its token is not valid
  */
 record CallAudit(AuditLog log, Caller caller, Function<Caller, String> users) {

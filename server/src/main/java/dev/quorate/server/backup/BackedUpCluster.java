@@ -22,11 +22,7 @@ public interface BackedUpCluster {
      */
     long clusterId();
 
-    /**
-     * Returns whether this member is the leader. Cheap.
-     *
-     * @return true if it is
-     */
+    /** Returns whether this member is the leader. Cheap. */
     boolean isLeader();
 
     /**

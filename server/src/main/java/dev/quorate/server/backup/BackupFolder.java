@@ -60,7 +60,6 @@ final class BackupFolder {
     /**
      * Writes the content of a backup to a temporary file.
      *
-     * @param snapshot the content
      * @param millis time in the name of the backup
      * @param isCancelled returns whether to give up
      * @return the file, for {@link #complete}
@@ -87,8 +86,6 @@ final class BackupFolder {
      * Reads a written file back, verifies it, and only then gives it the name of a backup. If that name exists, the
      * backup gets that of the next free second.
      *
-     * @param part the file
-     * @return the backup
      * @throws IOException if the file is damaged; it is deleted then
      */
     Path complete(Path part) throws IOException {

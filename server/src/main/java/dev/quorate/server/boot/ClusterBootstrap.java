@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param identity ids of the member and its cluster
  * @param initialMembers members that the first log entries add, by id; empty if this member receives its log from a
  *     leader
- * @param known all known members
  */
 record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Member> known) {
     /** Ids of a member and its cluster, unsigned. */

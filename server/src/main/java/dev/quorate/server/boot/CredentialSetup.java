@@ -44,7 +44,6 @@ final class CredentialSetup {
     /**
      * Returns password hasher and token signer.
      *
-     * @param config tokens and passwords
      * @param executor runs password hashes
      * @return null if the class path has no implementation, so that users cannot log in with passwords
      * @throws BootException if the configured tokens are not available

@@ -72,7 +72,6 @@ public final class DataDir implements AutoCloseable {
     /**
      * Locks a data directory. Creates it if it does not exist.
      *
-     * @param data the directory
      * @param separateWal directory of the log; null if it is inside the data directory
      * @return the locked directory; the caller closes it
      * @throws BootException if it is in use or not writable
@@ -220,20 +219,12 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the directory of the log.
-     *
-     * @return the directory
-     */
+    /** Returns the directory of the log. */
     public Path wal() {
         return wal;
     }
 
-    /**
-     * Returns the directory of the Raft snapshots.
-     *
-     * @return the directory
-     */
+    /** Returns the directory of the Raft snapshots. */
     public Path snap() {
         return member.resolve("snap");
     }
@@ -242,7 +233,6 @@ public final class DataDir implements AutoCloseable {
      * Returns the directory of a storage engine. After {@link #open}, creates it if it does not exist.
      *
      * @param engine name of the engine
-     * @return the directory
      * @throws BootException if the data was written by another engine
      */
     public Path store(String engine) {

@@ -157,7 +157,6 @@ public final class RunningMember implements AutoCloseable {
     /**
      * Waits until the member serves clients.
      *
-     * @return this member
      * @throws BootException if the member fails or the thread is interrupted before; the member is closed then
      */
     public RunningMember awaitReady() {
@@ -584,7 +583,6 @@ public final class RunningMember implements AutoCloseable {
     /**
      * Returns the services of the member.
      *
-     * @return the services
      * @throws IllegalStateException if the start has failed
      */
     public Services services() {

@@ -20,8 +20,6 @@ public final class StorageEngines {
     /**
      * Finds a storage engine by name.
      *
-     * @param name name of the engine
-     * @return the provider
      * @throws BootException if there is no engine with this name; the message lists the available ones
      */
     public static StorageEngineProvider named(String name) {

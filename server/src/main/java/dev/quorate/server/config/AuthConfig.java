@@ -48,7 +48,6 @@ public record AuthConfig(String token, Duration simpleTokenTtl, int bcryptCost, 
      * Returns a copy with another value of {@link #token}.
      *
      * @param value kind of tokens and its options
-     * @return the copy
      */
     public AuthConfig withToken(String value) {
         return new AuthConfig(value, simpleTokenTtl, bcryptCost, auditLog);
@@ -58,7 +57,6 @@ public record AuthConfig(String token, Duration simpleTokenTtl, int bcryptCost, 
      * Returns a copy with another value of {@link #simpleTokenTtl}.
      *
      * @param value validity of a simple token after its last use
-     * @return the copy
      */
     public AuthConfig withSimpleTokenTtl(Duration value) {
         return new AuthConfig(token, value, bcryptCost, auditLog);
@@ -68,7 +66,6 @@ public record AuthConfig(String token, Duration simpleTokenTtl, int bcryptCost, 
      * Returns a copy with another value of {@link #bcryptCost}.
      *
      * @param value binary logarithm of the rounds of a password hash
-     * @return the copy
      */
     public AuthConfig withBcryptCost(int value) {
         return new AuthConfig(token, simpleTokenTtl, value, auditLog);
@@ -78,7 +75,6 @@ public record AuthConfig(String token, Duration simpleTokenTtl, int bcryptCost, 
      * Returns a copy with another value of {@link #auditLog}.
      *
      * @param value file for the audit log, or {@code stdout}; empty for no audit log
-     * @return the copy
      */
     public AuthConfig withAuditLog(String value) {
         return new AuthConfig(token, simpleTokenTtl, bcryptCost, value);

@@ -23,7 +23,6 @@ public record BackupConfig(Optional<Path> folder, Duration interval, int retenti
      * Returns a copy with another value of {@link #folder}.
      *
      * @param value directory of the backups; empty for no backups
-     * @return the copy
      */
     public BackupConfig withFolder(Optional<Path> value) {
         return new BackupConfig(value, interval, retention);
@@ -33,7 +32,6 @@ public record BackupConfig(Optional<Path> folder, Duration interval, int retenti
      * Returns a copy with another value of {@link #interval}.
      *
      * @param value time between two backups of the cluster
-     * @return the copy
      */
     public BackupConfig withInterval(Duration value) {
         return new BackupConfig(folder, value, retention);
@@ -43,7 +41,6 @@ public record BackupConfig(Optional<Path> folder, Duration interval, int retenti
      * Returns a copy with another value of {@link #retention}.
      *
      * @param value number of backups to keep in the directory
-     * @return the copy
      */
     public BackupConfig withRetention(int value) {
         return new BackupConfig(folder, interval, value);

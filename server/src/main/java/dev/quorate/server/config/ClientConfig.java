@@ -42,7 +42,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #listenUrls}.
      *
      * @param value URLs to listen on for clients; port 0 lets the system choose; no client port if empty
-     * @return the copy
      */
     public ClientConfig withListenUrls(List<String> value) {
         return new ClientConfig(value, advertiseUrls, httpSettings, metricsUrls, tls, concurrentStreamsMax, keepAlive);
@@ -52,7 +51,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #advertiseUrls}.
      *
      * @param value client URLs to publish in the cluster; the listen URLs if empty
-     * @return the copy
      */
     public ClientConfig withAdvertiseUrls(List<String> value) {
         return new ClientConfig(listenUrls, value, httpSettings, metricsUrls, tls, concurrentStreamsMax, keepAlive);
@@ -62,7 +60,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #httpSettings}.
      *
      * @param value settings of HTTP on the client ports
-     * @return the copy
      */
     public ClientConfig withHttpSettings(HttpSettings value) {
         return new ClientConfig(listenUrls, advertiseUrls, value, metricsUrls, tls, concurrentStreamsMax, keepAlive);
@@ -72,7 +69,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #metricsUrls}.
      *
      * @param value URLs to listen on for metrics and health checks
-     * @return the copy
      */
     public ClientConfig withMetricsUrls(List<String> value) {
         return new ClientConfig(listenUrls, advertiseUrls, httpSettings, value, tls, concurrentStreamsMax, keepAlive);
@@ -82,7 +78,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #tls}.
      *
      * @param value certificates for {@code https} URLs
-     * @return the copy
      */
     public ClientConfig withTls(TlsConfig value) {
         return new ClientConfig(
@@ -93,7 +88,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #concurrentStreamsMax}.
      *
      * @param value maximum number of streams of a client connection
-     * @return the copy
      */
     public ClientConfig withConcurrentStreamsMax(long value) {
         return new ClientConfig(listenUrls, advertiseUrls, httpSettings, metricsUrls, tls, value, keepAlive);
@@ -103,7 +97,6 @@ public record ClientConfig(
      * Returns a copy with another value of {@link #keepAlive}.
      *
      * @param value pings on client connections
-     * @return the copy
      */
     public ClientConfig withKeepAlive(KeepAlive value) {
         return new ClientConfig(listenUrls, advertiseUrls, httpSettings, metricsUrls, tls, concurrentStreamsMax, value);

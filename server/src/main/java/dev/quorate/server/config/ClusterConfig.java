@@ -44,7 +44,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #initialMembers}.
      *
      * @param value members of the initial cluster, including this one; a single-member cluster if empty
-     * @return the copy
      */
     public ClusterConfig withInitialMembers(Optional<InitialCluster> value) {
         return new ClusterConfig(value, initialState, token, forceNew, strictReconfigCheck, learnersMax, discovery);
@@ -54,7 +53,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #initialState}.
      *
      * @param value whether to create the cluster or to join an existing one
-     * @return the copy
      */
     public ClusterConfig withInitialState(State value) {
         return new ClusterConfig(initialMembers, value, token, forceNew, strictReconfigCheck, learnersMax, discovery);
@@ -64,7 +62,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #token}.
      *
      * @param value distinguishes clusters with the same peer URLs; member ids depend on it
-     * @return the copy
      */
     public ClusterConfig withToken(String value) {
         return new ClusterConfig(
@@ -75,7 +72,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #forceNew}.
      *
      * @param value whether to remove all other members at the start and to continue as a single-member cluster
-     * @return the copy
      */
     public ClusterConfig withForceNew(boolean value) {
         return new ClusterConfig(
@@ -86,7 +82,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #strictReconfigCheck}.
      *
      * @param value whether to reject membership changes that could cost the quorum
-     * @return the copy
      */
     public ClusterConfig withStrictReconfigCheck(boolean value) {
         return new ClusterConfig(initialMembers, initialState, token, forceNew, value, learnersMax, discovery);
@@ -96,7 +91,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #learnersMax}.
      *
      * @param value maximum number of learners
-     * @return the copy
      */
     public ClusterConfig withLearnersMax(int value) {
         return new ClusterConfig(initialMembers, initialState, token, forceNew, strictReconfigCheck, value, discovery);
@@ -106,7 +100,6 @@ public record ClusterConfig(
      * Returns a copy with another value of {@link #discovery}.
      *
      * @param value how to find the initial members
-     * @return the copy
      */
     public ClusterConfig withDiscovery(DiscoverySettings value) {
         return new ClusterConfig(

@@ -29,7 +29,6 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * Returns a copy with another value of {@link #autoMode}.
      *
      * @param value unit of the retention
-     * @return the copy
      */
     public CompactionConfig withAutoMode(Mode value) {
         return new CompactionConfig(value, autoRetention, batchLimit, batchPause);
@@ -39,7 +38,6 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * Returns a copy with another value of {@link #autoRetention}.
      *
      * @param value nanoseconds or revisions to retain; 0 disables automatic compaction
-     * @return the copy
      */
     public CompactionConfig withAutoRetention(long value) {
         return new CompactionConfig(autoMode, value, batchLimit, batchPause);
@@ -49,7 +47,6 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * Returns a copy with another value of {@link #batchLimit}.
      *
      * @param value maximum number of rows to delete in one batch
-     * @return the copy
      */
     public CompactionConfig withBatchLimit(int value) {
         return new CompactionConfig(autoMode, autoRetention, value, batchPause);
@@ -59,7 +56,6 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * Returns a copy with another value of {@link #batchPause}.
      *
      * @param value pause between two batches
-     * @return the copy
      */
     public CompactionConfig withBatchPause(Duration value) {
         return new CompactionConfig(autoMode, autoRetention, batchLimit, value);

@@ -28,7 +28,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #heartbeatMillis}.
      *
      * @param value interval between heartbeats of a leader
-     * @return the copy
      */
     public ConsensusConfig withHeartbeatMillis(long value) {
         return new ConsensusConfig(
@@ -39,7 +38,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #electionMillis}.
      *
      * @param value election timeout
-     * @return the copy
      */
     public ConsensusConfig withElectionMillis(long value) {
         return new ConsensusConfig(
@@ -50,7 +48,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #preVote}.
      *
      * @param value whether a candidate asks for pre-votes before it starts an election
-     * @return the copy
      */
     public ConsensusConfig withPreVote(boolean value) {
         return new ConsensusConfig(
@@ -66,7 +63,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #initialElectionTickAdvance}.
      *
      * @param value whether the first election timeout after a start is shortened
-     * @return the copy
      */
     public ConsensusConfig withInitialElectionTickAdvance(boolean value) {
         return new ConsensusConfig(
@@ -77,7 +73,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #snapshotCount}.
      *
      * @param value applied entries between two snapshots of the Raft log
-     * @return the copy
      */
     public ConsensusConfig withSnapshotCount(long value) {
         return new ConsensusConfig(
@@ -88,7 +83,6 @@ public record ConsensusConfig(
      * Returns a copy with another value of {@link #snapshotCatchUpEntries}.
      *
      * @param value entries to retain behind a snapshot for slow followers
-     * @return the copy
      */
     public ConsensusConfig withSnapshotCatchUpEntries(long value) {
         return new ConsensusConfig(

@@ -21,7 +21,6 @@ public record CorruptionConfig(boolean atStart, Duration interval, Duration comp
      * Returns a copy with another value of {@link #atStart}.
      *
      * @param value whether a member compares its keys with those of the other members before it joins them
-     * @return the copy
      */
     public CorruptionConfig withAtStart(boolean value) {
         return new CorruptionConfig(value, interval, compactionInterval);
@@ -31,7 +30,6 @@ public record CorruptionConfig(boolean atStart, Duration interval, Duration comp
      * Returns a copy with another value of {@link #interval}.
      *
      * @param value interval at which the leader hashes the keys of all members; zero for never
-     * @return the copy
      */
     public CorruptionConfig withInterval(Duration value) {
         return new CorruptionConfig(atStart, value, compactionInterval);
@@ -42,7 +40,6 @@ public record CorruptionConfig(boolean atStart, Duration interval, Duration comp
      *
      * @param value interval at which the leader compares the hashes that members store during compactions; zero for
      *     never
-     * @return the copy
      */
     public CorruptionConfig withCompactionInterval(Duration value) {
         return new CorruptionConfig(atStart, interval, value);

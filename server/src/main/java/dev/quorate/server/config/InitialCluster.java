@@ -47,9 +47,7 @@ public record InitialCluster(SortedMap<String, List<String>> members) {
     /**
      * Creates a single-member cluster.
      *
-     * @param name name of the member
      * @param urls its peer URLs
-     * @return the cluster
      */
     public static InitialCluster of(String name, List<String> urls) {
         SortedMap<String, List<String>> members = new TreeMap<>();
@@ -60,7 +58,6 @@ public record InitialCluster(SortedMap<String, List<String>> members) {
     /**
      * Returns this cluster with its URLs in the notation of etcd. Member ids are computed from these texts.
      *
-     * @return the cluster
      * @throws IllegalArgumentException if a URL is not a valid peer URL
      */
     public InitialCluster normalized() {

@@ -19,7 +19,6 @@ public record LeaseConfig(boolean checkpoint, boolean fastKeepAlive, boolean pri
      * Returns a copy with another value of {@link #checkpoint}.
      *
      * @param value whether the remaining TTL of leases is replicated, so that a new leader does not reset it
-     * @return the copy
      */
     public LeaseConfig withCheckpoint(boolean value) {
         return new LeaseConfig(value, fastKeepAlive, priorityRevoke);
@@ -29,7 +28,6 @@ public record LeaseConfig(boolean checkpoint, boolean fastKeepAlive, boolean pri
      * Returns a copy with another value of {@link #fastKeepAlive}.
      *
      * @param value whether the leader renews a lease that it knows before it has applied all committed entries
-     * @return the copy
      */
     public LeaseConfig withFastKeepAlive(boolean value) {
         return new LeaseConfig(checkpoint, value, priorityRevoke);
@@ -39,7 +37,6 @@ public record LeaseConfig(boolean checkpoint, boolean fastKeepAlive, boolean pri
      * Returns a copy with another value of {@link #priorityRevoke}.
      *
      * @param value whether leases can still be revoked while a member is too far behind for other writes
-     * @return the copy
      */
     public LeaseConfig withPriorityRevoke(boolean value) {
         return new LeaseConfig(checkpoint, fastKeepAlive, value);

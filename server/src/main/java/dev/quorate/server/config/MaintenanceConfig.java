@@ -38,7 +38,6 @@ public record MaintenanceConfig(
      * Returns a copy with other settings of {@link #monitoring}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MaintenanceConfig withMonitoring(UnaryOperator<MonitoringConfig> change) {
         return new MaintenanceConfig(
@@ -54,7 +53,6 @@ public record MaintenanceConfig(
      * Returns a copy with other settings of {@link #corruption}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MaintenanceConfig withCorruption(UnaryOperator<CorruptionConfig> change) {
         return new MaintenanceConfig(
@@ -70,7 +68,6 @@ public record MaintenanceConfig(
      * Returns a copy with other settings of {@link #backup}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MaintenanceConfig withBackup(UnaryOperator<BackupConfig> change) {
         return new MaintenanceConfig(
@@ -86,7 +83,6 @@ public record MaintenanceConfig(
      * Returns a copy with another value of {@link #downgradeInterval}.
      *
      * @param value interval at which the leader checks whether a downgrade of the cluster is complete; zero for never
-     * @return the copy
      */
     public MaintenanceConfig withDowngradeInterval(Duration value) {
         return new MaintenanceConfig(
@@ -97,7 +93,6 @@ public record MaintenanceConfig(
      * Returns a copy with another value of {@link #defragmentationBytes}.
      *
      * @param value storage is defragmented at the start if that frees at least this many bytes; 0 for never
-     * @return the copy
      */
     public MaintenanceConfig withDefragmentationBytes(long value) {
         return new MaintenanceConfig(
@@ -108,7 +103,6 @@ public record MaintenanceConfig(
      * Returns a copy with another value of {@link #stopServingOnDefragmentation}.
      *
      * @param value whether the gRPC health service reports {@code NOT_SERVING} while a client defragments the storage
-     * @return the copy
      */
     public MaintenanceConfig withStopServingOnDefragmentation(boolean value) {
         return new MaintenanceConfig(monitoring, corruption, backup, downgradeInterval, defragmentationBytes, value);

@@ -53,7 +53,6 @@ public record MemberConfig(
      * Returns a copy with another value of {@link #name}.
      *
      * @param value human-readable name of the member, unique in its cluster
-     * @return the copy
      */
     public MemberConfig withName(String value) {
         return new MemberConfig(value, storage, cluster, clients, peers, consensus, service, maintenance);
@@ -63,7 +62,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #storage}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withStorage(UnaryOperator<StorageConfig> change) {
         return new MemberConfig(name, change.apply(storage), cluster, clients, peers, consensus, service, maintenance);
@@ -73,7 +71,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #cluster}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withCluster(UnaryOperator<ClusterConfig> change) {
         return new MemberConfig(name, storage, change.apply(cluster), clients, peers, consensus, service, maintenance);
@@ -83,7 +80,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #clients}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withClients(UnaryOperator<ClientConfig> change) {
         return new MemberConfig(name, storage, cluster, change.apply(clients), peers, consensus, service, maintenance);
@@ -93,7 +89,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #peers}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withPeers(UnaryOperator<PeerConfig> change) {
         return new MemberConfig(name, storage, cluster, clients, change.apply(peers), consensus, service, maintenance);
@@ -103,7 +98,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #consensus}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withConsensus(UnaryOperator<ConsensusConfig> change) {
         return new MemberConfig(name, storage, cluster, clients, peers, change.apply(consensus), service, maintenance);
@@ -113,7 +107,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #service}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withService(UnaryOperator<ServiceConfig> change) {
         return new MemberConfig(name, storage, cluster, clients, peers, consensus, change.apply(service), maintenance);
@@ -123,7 +116,6 @@ public record MemberConfig(
      * Returns a copy with other settings of {@link #maintenance}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public MemberConfig withMaintenance(UnaryOperator<MaintenanceConfig> change) {
         return new MemberConfig(name, storage, cluster, clients, peers, consensus, service, change.apply(maintenance));

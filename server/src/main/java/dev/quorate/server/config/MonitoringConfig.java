@@ -21,7 +21,6 @@ public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean ca
      * Returns a copy with another value of {@link #slowApply}.
      *
      * @param value duration above which a command or a read is logged as slow
-     * @return the copy
      */
     public MonitoringConfig withSlowApply(Duration value) {
         return new MonitoringConfig(value, slowCall, callHistograms);
@@ -31,7 +30,6 @@ public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean ca
      * Returns a copy with another value of {@link #slowCall}.
      *
      * @param value duration above which a unary gRPC call is logged as slow
-     * @return the copy
      */
     public MonitoringConfig withSlowCall(Duration value) {
         return new MonitoringConfig(slowApply, value, callHistograms);
@@ -41,7 +39,6 @@ public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean ca
      * Returns a copy with another value of {@link #callHistograms}.
      *
      * @param value whether the metrics contain the duration of calls per gRPC method
-     * @return the copy
      */
     public MonitoringConfig withCallHistograms(boolean value) {
         return new MonitoringConfig(slowApply, slowCall, value);

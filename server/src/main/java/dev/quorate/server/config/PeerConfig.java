@@ -30,7 +30,6 @@ public record PeerConfig(
      * Returns a copy with another value of {@link #listenUrls}.
      *
      * @param value URLs to listen on for peers; without one, the member can only be a single-member cluster
-     * @return the copy
      */
     public PeerConfig withListenUrls(List<String> value) {
         return new PeerConfig(value, advertiseUrls, tls, transport, sockets);
@@ -40,7 +39,6 @@ public record PeerConfig(
      * Returns a copy with another value of {@link #advertiseUrls}.
      *
      * @param value peer URLs to publish in the cluster
-     * @return the copy
      */
     public PeerConfig withAdvertiseUrls(List<String> value) {
         return new PeerConfig(listenUrls, value, tls, transport, sockets);
@@ -50,7 +48,6 @@ public record PeerConfig(
      * Returns a copy with another value of {@link #tls}.
      *
      * @param value certificates for {@code https} URLs
-     * @return the copy
      */
     public PeerConfig withTls(TlsConfig value) {
         return new PeerConfig(listenUrls, advertiseUrls, value, transport, sockets);
@@ -60,7 +57,6 @@ public record PeerConfig(
      * Returns a copy with another value of {@link #transport}.
      *
      * @param value name of the peer transport: {@code http}, the protocol of etcd, or {@code grpc}
-     * @return the copy
      */
     public PeerConfig withTransport(String value) {
         return new PeerConfig(listenUrls, advertiseUrls, tls, value, sockets);
@@ -70,7 +66,6 @@ public record PeerConfig(
      * Returns a copy with another value of {@link #sockets}.
      *
      * @param value options of sockets
-     * @return the copy
      */
     public PeerConfig withSockets(SocketConfig value) {
         return new PeerConfig(listenUrls, advertiseUrls, tls, transport, value);

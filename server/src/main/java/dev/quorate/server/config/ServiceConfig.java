@@ -56,7 +56,6 @@ public record ServiceConfig(
      * Returns a copy with another value of {@link #memoryBytes}.
      *
      * @param value part of the heap for the memory budget, at least 32 MiB; 0 for the default
-     * @return the copy
      */
     public ServiceConfig withMemoryBytes(long value) {
         return new ServiceConfig(
@@ -68,7 +67,6 @@ public record ServiceConfig(
      *
      * @param value size limit of the storage: 0 for 2 GiB, or less with the engine {@code memory}; negative for no
      *     limit
-     * @return the copy
      */
     public ServiceConfig withQuotaBytes(long value) {
         return new ServiceConfig(
@@ -79,7 +77,6 @@ public record ServiceConfig(
      * Returns a copy with another value of {@link #requestBytesMax}.
      *
      * @param value maximum size of a request in bytes
-     * @return the copy
      */
     public ServiceConfig withRequestBytesMax(int value) {
         return new ServiceConfig(
@@ -90,7 +87,6 @@ public record ServiceConfig(
      * Returns a copy with another value of {@link #txnOpsMax}.
      *
      * @param value maximum number of operations in a transaction
-     * @return the copy
      */
     public ServiceConfig withTxnOpsMax(int value) {
         return new ServiceConfig(
@@ -101,7 +97,6 @@ public record ServiceConfig(
      * Returns a copy with another value of {@link #watchProgressInterval}.
      *
      * @param value interval between progress notifications of idle watches
-     * @return the copy
      */
     public ServiceConfig withWatchProgressInterval(Duration value) {
         return new ServiceConfig(quotaBytes, requestBytesMax, txnOpsMax, value, leases, compaction, auth, memoryBytes);
@@ -111,7 +106,6 @@ public record ServiceConfig(
      * Returns a copy with other settings of {@link #leases}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public ServiceConfig withLeases(UnaryOperator<LeaseConfig> change) {
         return new ServiceConfig(
@@ -129,7 +123,6 @@ public record ServiceConfig(
      * Returns a copy with another value of {@link #compaction}.
      *
      * @param value automatic compaction and its pace
-     * @return the copy
      */
     public ServiceConfig withCompaction(CompactionConfig value) {
         return new ServiceConfig(
@@ -140,7 +133,6 @@ public record ServiceConfig(
      * Returns a copy with other settings of {@link #auth}.
      *
      * @param change returns the new group for the current one
-     * @return the copy
      */
     public ServiceConfig withAuth(UnaryOperator<AuthConfig> change) {
         return new ServiceConfig(

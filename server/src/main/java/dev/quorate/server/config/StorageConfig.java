@@ -37,7 +37,6 @@ public record StorageConfig(
      *
      * @param value name of the storage engine: {@code rocksdb}, {@code bbolt}, {@code h2} or {@code memory}, if its
      *     module is on the class path
-     * @return the copy
      */
     public StorageConfig withEngine(String value) {
         return new StorageConfig(value, dataDir, walDir, walsMax, snapshotsMax, unsafeNoSync, commits);
@@ -47,7 +46,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #dataDir}.
      *
      * @param value data directory; not used by an engine that keeps its data in memory
-     * @return the copy
      */
     public StorageConfig withDataDir(Path value) {
         return new StorageConfig(engine, value, walDir, walsMax, snapshotsMax, unsafeNoSync, commits);
@@ -57,7 +55,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #walDir}.
      *
      * @param value directory of the Raft log, if it is not inside the data directory
-     * @return the copy
      */
     public StorageConfig withWalDir(Optional<Path> value) {
         return new StorageConfig(engine, dataDir, value, walsMax, snapshotsMax, unsafeNoSync, commits);
@@ -67,7 +64,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #walsMax}.
      *
      * @param value WAL files to retain; 0 for all
-     * @return the copy
      */
     public StorageConfig withWalsMax(int value) {
         return new StorageConfig(engine, dataDir, walDir, value, snapshotsMax, unsafeNoSync, commits);
@@ -77,7 +73,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #snapshotsMax}.
      *
      * @param value snapshot files to retain; 0 for all
-     * @return the copy
      */
     public StorageConfig withSnapshotsMax(int value) {
         return new StorageConfig(engine, dataDir, walDir, walsMax, value, unsafeNoSync, commits);
@@ -87,7 +82,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #unsafeNoSync}.
      *
      * @param value whether the Raft log and the store are written without fsync; a crash of the machine then loses data
-     * @return the copy
      */
     public StorageConfig withUnsafeNoSync(boolean value) {
         return new StorageConfig(engine, dataDir, walDir, walsMax, snapshotsMax, value, commits);
@@ -97,7 +91,6 @@ public record StorageConfig(
      * Returns a copy with another value of {@link #commits}.
      *
      * @param value when the engine {@code bbolt} commits; other engines have their own schedule
-     * @return the copy
      */
     public StorageConfig withCommits(CommitSettings value) {
         return new StorageConfig(engine, dataDir, walDir, walsMax, snapshotsMax, unsafeNoSync, value);

@@ -34,7 +34,6 @@ public final class CompactionCheck {
     /**
      * Creates the check.
      *
-     * @param hashes hashes of the members
      * @param compactions returns the hashes of the compactions of this member
      * @param alarm raises the alarm {@code CORRUPT} for a member, or for the whole cluster if the id is 0; must not
      *     block

@@ -26,11 +26,6 @@ public final class InitialCheck {
 
     private final MemberHashes hashes;
 
-    /**
-     * Creates the check.
-     *
-     * @param hashes hashes of the members
-     */
     public InitialCheck(MemberHashes hashes) {
         this.hashes = hashes;
     }

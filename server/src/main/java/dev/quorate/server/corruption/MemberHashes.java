@@ -21,11 +21,7 @@ public interface MemberHashes {
      */
     long memberId();
 
-    /**
-     * Hashes the keys of this member up to its current revision. Reads all keys.
-     *
-     * @return the hash
-     */
+    /** Hashes the keys of this member up to its current revision. Reads all keys. */
     CompletableFuture<HashRecord> own();
 
     /**

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * Response of another member to the request for its hash.
  *
  * @param memberId id of the member, unsigned
- * @param urls its peer URLs
  * @param hash the hash; null if the request has failed
  * @param failure reason of the failure; empty if there is a hash
  */
@@ -28,8 +27,6 @@ public record PeerHash(
      * Decodes a response.
      *
      * @param memberId id of the member, unsigned
-     * @param urls its peer URLs
-     * @param json the response
      * @return the hash; a failure if the response is malformed
      */
     public static PeerHash decode(long memberId, List<String> urls, Bytes json) {
@@ -44,9 +41,7 @@ public record PeerHash(
      * Returns the outcome of a failed request.
      *
      * @param memberId id of the member, unsigned
-     * @param urls its peer URLs
      * @param reason reason of the failure
-     * @return the outcome
      */
     public static PeerHash failed(long memberId, List<String> urls, String reason) {
         return new PeerHash(memberId, urls, null, reason);

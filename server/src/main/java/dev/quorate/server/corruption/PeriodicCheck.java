@@ -25,7 +25,6 @@ public final class PeriodicCheck {
     /**
      * Creates the check.
      *
-     * @param hashes hashes of the members
      * @param linearizableRead completes when the leader has applied every write that was acknowledged before the call
      * @param alarm raises the alarm {@code CORRUPT} for a member; must not block
      */

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
  * Keys whose writes count for a limit of the history.
  *
  * @param kv the keys of the member
- * @param limit the limit
  */
 record LimitedKv(Kv kv, HistoryLimit limit) implements Kv {
     /** Returns services that differ only in having these keys. */

@@ -57,7 +57,6 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
      * Continues an existing log as a new single-member cluster ({@code --force-new-cluster}). Discards uncommitted
      * entries, and appends committed entries that remove all other members.
      *
-     * @param content content of the log
      * @param applied last entry applied to storage; it counts as committed even if the log has a lower commit index
      * @param stored the Raft configuration in storage at this entry
      */

@@ -198,11 +198,7 @@ public final class MemberImport implements AutoCloseable {
         return store.copy(database);
     }
 
-    /**
-     * Stores a key at its mod revision. Replaces a record with the same revision.
-     *
-     * @param pair the key with its revisions
-     */
+    /** Stores a key at its mod revision. Replaces a record with the same revision. */
     public void put(KeyValue pair) {
         store.put(pair, 0);
     }
@@ -210,7 +206,6 @@ public final class MemberImport implements AutoCloseable {
     /**
      * Grants a lease.
      *
-     * @param id id of the lease
      * @param ttlSeconds its TTL, which begins when a leader is elected
      */
     public void grant(long id, long ttlSeconds) {
@@ -220,9 +215,7 @@ public final class MemberImport implements AutoCloseable {
     /**
      * Adds a user.
      *
-     * @param name the name
      * @param passwordHash bcrypt hash of the password
-     * @param roles names of the roles
      */
     public void user(String name, String passwordHash, List<String> roles) {
         store.user(name, passwordHash, roles);
@@ -231,7 +224,6 @@ public final class MemberImport implements AutoCloseable {
     /**
      * Adds a role.
      *
-     * @param name the name
      * @param permissions permissions, sorted by first key
      */
     public void role(String name, List<Permission> permissions) {
@@ -246,7 +238,6 @@ public final class MemberImport implements AutoCloseable {
     /**
      * Writes membership and log, and puts the new member into the data directory. An existing one is kept beside it.
      *
-     * @param identity identity of the member
      * @throws dev.quorate.api.storage.StorageException if the storage engine fails
      * @throws dev.quorate.server.boot.BootException if a directory cannot be renamed
      */
@@ -259,7 +250,6 @@ public final class MemberImport implements AutoCloseable {
      * Like {@link #finish(Identity)}, but opens the new store again and has it checked before it replaces the old one.
      *
      * @param check throws if the content is wrong
-     * @return the result of the check
      */
     @API(status = API.Status.INTERNAL)
     public <T> T finish(Identity identity, LogEnd end, Function<StoreContent, T> check) {

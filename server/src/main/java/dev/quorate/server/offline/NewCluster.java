@@ -26,8 +26,6 @@ import java.util.TreeMap;
 /**
  * Members of the cluster that a restored snapshot starts.
  *
- * @param memberId id of the restored member
- * @param clusterId id of the cluster
  * @param members all members, sorted by id
  */
 record NewCluster(long memberId, long clusterId, List<Member> members) {

@@ -30,7 +30,6 @@ public record SnapshotStatus(int hash, long revision, long totalKeys, long sizeB
      * Reads a file. Needs memory for all keys.
      *
      * @param path the file: a snapshot, or the store {@code member/snap/db} of a stopped member
-     * @return the status
      * @throws SnapshotException if the file is damaged, or if it ends with a wrong hash
      */
     public static SnapshotStatus of(Path path) {

@@ -134,7 +134,6 @@ public final class StoppedMember implements AutoCloseable {
      * Reads the Raft log and all rows, and so verifies their checksums.
      *
      * @param progress receives the number of bytes read so far
-     * @return number of rows
      * @throws StorageException if the log is missing, or if the store or the log is damaged; the message names the
      *     file, and the offset in the log
      */

@@ -36,7 +36,6 @@ final class StoreFiller {
     /**
      * Copies the data and writes the new membership.
      *
-     * @param file the snapshot
      * @param bumped result of {@link #bumpedRevision}
      */
     void fill(SnapshotFile file, @Nullable Bytes bumped) {

@@ -19,7 +19,6 @@ public final class StoredKeys {
     /**
      * Computes the hash of all keys and revisions, which members compare with each other. Writes nothing.
      *
-     * @param file the file
      * @param revision last revision to include; 0 for the current one
      * @return the hash; its header is empty
      * @throws IOException if the file cannot be read

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>When the queue is full, the address with the most items loses its newest one.
  *
  * <p>Not thread-safe.
- *
- * @param <T> type of the items
  */
 final class FairQueue<T> {
     private final int sizeMax;

@@ -97,7 +97,6 @@ public final class PasswordPool {
      *
      * @param address network address of the client, without its port
      * @param user name of the user
-     * @param password the password
      * @param hash the stored hash of the user
      * @return whether the password is correct. Fails with {@code REQUEST_TOO_MANY_REQUESTS} if too many hashes are
      *     pending, with {@code AUTH_FAILED} if the hasher fails, and with {@code STOPPED} after {@link #stop}
@@ -157,7 +156,6 @@ public final class PasswordPool {
      *
      * @param address network address of the client, without its port
      * @param user name of the user
-     * @param password the password
      * @return the hash. Fails with {@code PASSWORD_TOO_LONG} if the password has more than
      *     {@value PasswordHasher#PASSWORD_BYTES_MAX} bytes, and otherwise as {@link #check}
      */

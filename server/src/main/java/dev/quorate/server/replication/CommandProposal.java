@@ -11,11 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Pending proposal of a command. It retains the command, so the apply thread need not decode the entry.
- *
- * @param <R> type of the response
- */
+/** Pending proposal of a command. It retains the command, so the apply thread need not decode the entry. */
 @API(status = API.Status.INTERNAL)
 public final class CommandProposal<R> extends Proposal<R> {
     private final Command<R> command;

@@ -63,7 +63,6 @@ public final class LeaderCalls {
      * @param decode decodes the response of the peer call
      * @param finalResult maps the error text of the leader to the result of the operation; empty to retry
      * @param idempotent whether the operation may be retried while the outcome of a call is unknown
-     * @param <T> type of the result
      */
     public record Task<T>(
             Supplier<CompletableFuture<T>> local,

@@ -68,7 +68,6 @@ public final class LinearizableReads {
      * @param read the read; may throw an expected error
      * @param isShort returns whether the read is short enough for the thread of the caller; called when the read may
      *     start
-     * @param <T> type of the result
      * @return the result; fails with {@code TIMEOUT} if no leader confirmed the read in time, or if this member has not
      *     applied the read index in time
      */
@@ -200,8 +199,6 @@ public final class LinearizableReads {
      * Executes a long read of the local state on the pool for long reads.
      *
      * @param read the read; may throw an expected error
-     * @param <T> type of the result
-     * @return the result
      */
     public <T> CompletableFuture<T> readOnPool(Supplier<T> read) {
         return read(false, read, () -> false);
@@ -211,8 +208,6 @@ public final class LinearizableReads {
      * Executes a task over the whole local store on the pool for maintenance.
      *
      * @param task the task; may throw an expected error
-     * @param <T> type of the result
-     * @return the result
      */
     public <T> CompletableFuture<T> runMaintenance(Supplier<T> task) {
         CompletableFuture<T> response = new CompletableFuture<>();

@@ -8,8 +8,6 @@ import org.apiguardian.api.API;
  * A pending proposal and the future of its response. One object for both, because there is one per write.
  *
  * <p>The apply thread applies its entry while it builds a batch, and calls {@link #finish} once reads see that batch.
- *
- * @param <R> the response
  */
 @API(status = API.Status.INTERNAL)
 public abstract class Proposal<R> extends CompletableFuture<R> {

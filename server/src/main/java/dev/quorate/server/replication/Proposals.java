@@ -82,8 +82,6 @@ public final class Proposals {
     /**
      * Proposes a command.
      *
-     * @param command the command
-     * @param <R> type of the response
      * @return the response, once the command is applied
      */
     public <R> CompletableFuture<R> propose(Command<R> command) {
@@ -93,9 +91,7 @@ public final class Proposals {
     /**
      * Proposes a command of a user.
      *
-     * @param command the command
      * @param caller user whose permissions are checked when the command is applied
-     * @param <R> type of the response
      * @return the response, once the command is applied
      */
     public <R> CompletableFuture<R> propose(Command<R> command, Identity caller) {
@@ -111,9 +107,7 @@ public final class Proposals {
      * Proposes a command of the member itself. Only the leader of the term may issue it, and no permissions are
      * checked.
      *
-     * @param command the command
      * @param term term in which this member was the leader when it created the command
-     * @param <R> type of the response
      * @return the response, once the command is applied; fails with {@code NOT_LEADER} if leadership was lost before
      *     the command was appended to the log
      */
@@ -160,7 +154,6 @@ public final class Proposals {
     /**
      * Proposes a configuration change.
      *
-     * @param type type of the change
      * @param memberId member that is added, updated or removed
      * @param context encoded attributes of the member
      * @return the outcome, once the change is applied

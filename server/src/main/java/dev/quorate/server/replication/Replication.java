@@ -8,12 +8,10 @@ import org.apiguardian.api.API;
 /**
  * Access to the replicated log and to other members, shared by the services of one member.
  *
- * @param consensus the log
  * @param proposals proposes commands and configuration changes
  * @param reads executes reads, linearizable or not
  * @param catchUp waits until committed entries are applied
  * @param leaders tracks the leader
- * @param calls calls other members
  * @param connections reports which members are connected
  */
 @API(status = API.Status.INTERNAL)

@@ -73,10 +73,8 @@ public final class RequestTimes {
     /**
      * Records a finished range.
      *
-     * @param request the request
      * @param startNanos time at which it arrived
      * @param readNanos time at which the read of the store started
-     * @param response its response
      */
     public void finished(RangeRequest request, long startNanos, long readNanos, RangeResponse response) {
         long now = clock.monotonicNanos();

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Clock, metrics, threads and failure handling of a member. Exceptions of tasks on {@code timer} and {@code pools} go
  * to {@code faults}.
  *
- * @param clock the clock
  * @param metrics registry of the metrics
  * @param timer runs periodic and delayed tasks on one thread
  * @param pools run reads and maintenance on a bounded number of threads
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param credentials password hasher and token signer; null if the class path has none
  * @param audit the audit log; null if there is none
  * @param faults ends the member after an unexpected failure
- * @param memory the memory budget
  */
 @API(status = API.Status.INTERNAL)
 // More than seven components: one per service of the process

@@ -15,7 +15,6 @@ import org.apiguardian.api.API;
  *
  * @param clusterId id of the cluster, unsigned
  * @param memberId id of the member, unsigned
- * @param config configuration of the member
  */
 @API(status = API.Status.INTERNAL)
 public record MemberSettings(long clusterId, long memberId, MemberConfig config) {

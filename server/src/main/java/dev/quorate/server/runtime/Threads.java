@@ -130,7 +130,6 @@ public final class Threads implements AutoCloseable {
     /**
      * Starts a thread.
      *
-     * @param name name of the thread
      * @param body task that the thread runs
      * @return a handle whose {@code close} joins the thread, for at most {@value #CLOSE_SECONDS_MAX} s
      */

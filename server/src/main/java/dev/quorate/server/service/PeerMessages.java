@@ -24,7 +24,6 @@ final class PeerMessages {
     /**
      * Request for the remaining TTL of a lease.
      *
-     * @param id lease id
      * @param keys whether to return the attached keys
      */
     record TimeToLiveRequest(long id, boolean keys) {}

@@ -64,7 +64,6 @@ public final class ReceivedSnapshots implements AutoCloseable {
      *
      * @param folder existing directory
      * @param format snapshot format; null if the class path has none, and then each snapshot is rejected
-     * @return the snapshots
      */
     public static ReceivedSnapshots in(Path folder, @Nullable SnapshotFormat format) {
         return new ReceivedSnapshots(folder, false, format);
@@ -74,7 +73,6 @@ public final class ReceivedSnapshots implements AutoCloseable {
      * Keeps the snapshots in a temporary directory, for a member without a data directory. The directory is created
      * with the first snapshot.
      *
-     * @param parent parent of the temporary directory
      * @param format snapshot format; null if the class path has none, and then each snapshot is rejected
      * @return the snapshots; the caller closes them
      */
@@ -176,7 +174,6 @@ public final class ReceivedSnapshots implements AutoCloseable {
     /**
      * Opens a received snapshot. Verifies it again.
      *
-     * @param index index of the snapshot
      * @return the snapshot; the caller closes it
      * @throws SnapshotException if the file does not exist or is corrupt
      */

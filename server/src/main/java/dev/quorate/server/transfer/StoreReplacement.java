@@ -41,7 +41,6 @@ public final class StoreReplacement {
     /**
      * Creates a replacement.
      *
-     * @param engine storage engine
      * @param mark durability mark of the batches
      * @param progress receives the number of bytes written so far, after each batch
      */
@@ -54,7 +53,6 @@ public final class StoreReplacement {
     /**
      * Returns the applied index of a store.
      *
-     * @param engine storage engine
      * @return the index; 0 for a new store, and for one that is being replaced
      */
     public static long storedIndex(StorageEngine engine) {
@@ -66,9 +64,7 @@ public final class StoreReplacement {
      * Installs a snapshot. A crash before this method returns leaves a store without an applied index
      * ({@link #storedIndex} returns 0). When this method returns, the new content is durable.
      *
-     * @param engine storage engine
      * @param snapshot index, term and configuration of the snapshot
-     * @param file content of the snapshot
      */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
         engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
@@ -101,7 +97,6 @@ public final class StoreReplacement {
      * are still in {@link #batch} afterwards.
      *
      * @param file the snapshot; if it lacks the bucket, all rows of the bucket are deleted
-     * @param bucket the bucket
      */
     public void take(SnapshotFile file, Bucket bucket) {
         if (!file.buckets().contains(bucket.name())) {
@@ -188,11 +183,7 @@ public final class StoreReplacement {
         }
     }
 
-    /**
-     * Returns the next batch. The caller may add rows to it.
-     *
-     * @return the batch
-     */
+    /** Returns the next batch. The caller may add rows to it. */
     public WriteBatch batch() {
         return batch;
     }

@@ -309,7 +309,6 @@ final class BboltEngine implements StorageEngine {
      * Returns the keys that changed since the last pinned version, and pins the current version. If there are at most
      * {@code keysMax}, replaces the store instead and returns null.
      *
-     * @param target the copy
      * @param keysMax number of keys that can be copied while commits wait
      */
     @Nullable

@@ -17,7 +17,6 @@ final class BboltSnapshot implements StorageSnapshot {
     /**
      * Creates the snapshot.
      *
-     * @param engine the engine
      * @param view the view; its version is pinned
      * @param counter the counter with which it was pinned
      */

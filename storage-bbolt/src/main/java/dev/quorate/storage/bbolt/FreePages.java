@@ -28,9 +28,7 @@ final class FreePages {
     /**
      * Pages that a transaction has replaced.
      *
-     * @param transaction number of the transaction
      * @param id first page
-     * @param pages number of pages
      */
     private record Held(long transaction, long id, int pages) {}
 

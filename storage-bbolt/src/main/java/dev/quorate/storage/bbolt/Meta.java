@@ -39,7 +39,6 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
      * Reads a meta page.
      *
      * @param from the start of the page
-     * @param id number of the page
      * @return null if the page is damaged or not a meta page
      */
     static @Nullable Meta read(byte[] from, long id) {

@@ -32,7 +32,6 @@ final class Node {
      * Creates an empty leaf.
      *
      * @param pageBytes page size
-     * @param elementFlags flags of its elements
      */
     static Node leaf(int pageBytes, int elementFlags) {
         return new Node(pageBytes, Layout.LEAF, elementFlags);
@@ -166,7 +165,6 @@ final class Node {
     /**
      * Writes the node as a page with overflow pages, zeroes and a checksum.
      *
-     * @param id page number
      * @param into receives {@link #pages()} pages
      * @param at position in the array
      */

@@ -32,7 +32,6 @@ final class Page {
     /**
      * Reads a page up to the end of its elements.
      *
-     * @param file the file
      * @param id page number; must exist
      * @param pages number of pages in the file
      * @throws RuntimeException if the page is damaged, or neither leaf nor branch; created by the file
@@ -62,7 +61,6 @@ final class Page {
      * Reads a page with its overflow pages, and verifies its checksum. The result is immutable and can be used by any
      * thread.
      *
-     * @param file the file
      * @param id page number; must exist
      * @param pages number of pages in the file
      * @throws RuntimeException if the page is damaged, or neither leaf nor branch; created by the file
@@ -90,8 +88,6 @@ final class Page {
     /**
      * Returns a page that was just written.
      *
-     * @param file the file
-     * @param id page number
      * @param image the page and its overflow pages; must not be modified later
      */
     static Page written(PageSource file, long id, byte[] image) {
@@ -101,9 +97,7 @@ final class Page {
     /**
      * Reads a leaf that is stored in the value of its bucket.
      *
-     * @param file the file
      * @param id the page that contains the value
-     * @param bucket the value
      */
     static Page inline(PageSource file, long id, Bytes bucket) {
         byte[] value = bucket.toArray();

@@ -14,7 +14,6 @@ final class PageMarks {
     /**
      * Creates an empty set.
      *
-     * @param file the file
      * @param pages number of pages; the file is at least this large
      */
     PageMarks(PageSource file, long pages) {

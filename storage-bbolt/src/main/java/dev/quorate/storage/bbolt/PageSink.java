@@ -7,7 +7,6 @@ interface PageSink {
      * Appends a page.
      *
      * @param node its content; not retained after the call
-     * @return the page number
      */
     long append(Node node);
 

@@ -23,7 +23,6 @@ final class PendingChanges {
     /**
      * A change of one row.
      *
-     * @param batch number of the batch
      * @param value the value, or null if the row was deleted
      * @param before the change of an earlier batch; null if there is none
      */

@@ -32,7 +32,6 @@ final class Transaction implements PageSink {
     /**
      * A page and its overflow pages.
      *
-     * @param id page number
      * @param bytes the content
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -41,7 +40,6 @@ final class Transaction implements PageSink {
     /**
      * Creates an empty transaction.
      *
-     * @param store the store
      * @param base the version that it changes
      * @param free pages that it can write
      * @param caching whether the new pages will probably be read soon

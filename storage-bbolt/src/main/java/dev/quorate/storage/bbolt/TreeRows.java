@@ -32,8 +32,6 @@ final class TreeRows implements Rows {
     /**
      * Creates an iterator before the first row.
      *
-     * @param version the version
-     * @param root root of the bucket
      * @param from first key, inclusive
      * @param to last key, exclusive; null for the end of the bucket
      * @param reverse whether to iterate in descending order

@@ -34,8 +34,6 @@ final class TreeWalk {
     /**
      * Creates a walk that starts before the first row.
      *
-     * @param file the file
-     * @param pages number of its pages
      * @param marks records all visited pages; null if this is not needed
      */
     TreeWalk(PageSource file, long pages, @Nullable PageMarks marks) {

@@ -128,7 +128,6 @@ final class TreeWriter {
      *
      * @param height level of the page; 0 for a leaf
      * @param key its first key, greater than all previous ones
-     * @param page its number
      */
     void attach(int height, Bytes key, long page) {
         checkOrder(key);
@@ -174,7 +173,6 @@ final class TreeWriter {
     /**
      * Writes the remaining pages, or none if the only leaf is small enough to be stored with its bucket, as in bbolt.
      *
-     * @param sequence sequence of the bucket
      * @return the value of the bucket in the root tree
      */
     Bytes finishBucket(long sequence) {

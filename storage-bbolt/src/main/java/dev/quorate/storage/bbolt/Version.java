@@ -26,7 +26,6 @@ final class Version {
      *
      * @param page root page; 0 if the bucket consists of one small leaf, which is stored with the root
      * @param sequence a number that bbolt stores with each bucket; not used by etcd
-     * @param leaf that leaf
      */
     record BucketRoot(long page, long sequence, @Nullable Page leaf) {}
 

@@ -12,11 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The state after one of the batches: the last committed version and the changes since. The version must be pinned
  * while it is read.
  *
- * @param version the committed version
  * @param committing changes that are being committed; null if there are none
  * @param pending later changes, including those of later batches
  * @param batch number of the last batch in this view
- * @param mark mark of that batch
  */
 record View(Version version, @Nullable PendingChanges committing, PendingChanges pending, long batch, long mark) {
     int read(Bucket bucket, byte[] key, int offset, int length, byte[] into, int intoOffset) {

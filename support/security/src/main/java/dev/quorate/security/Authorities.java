@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: Go 1.26, {@code crypto/x509/verify.go}. Immutable.
  *
- * @param trusted certificates of the authorities
  * @param unread the end of the message about an unknown authority, with the files that could not be read
  */
 record Authorities(List<X509Certificate> trusted, String unread) {

@@ -16,7 +16,6 @@ import org.slf4j.Logger;
  * <p>Source: etcd v3.7.1, {@code server/auth/options.go} and {@code jwt.go}; the messages are those of etcd.
  *
  * @param algorithm signature algorithm, by its name in the header of a token
- * @param keys keys of that algorithm
  * @param ttl lifetime of new tokens
  */
 record JwtOptions(String algorithm, JwtKeys keys, Duration ttl) {

@@ -40,7 +40,6 @@ final class CallAdmission {
     /**
      * Creates the checks of a member.
      *
-     * @param services services of the member
      * @param messageBytesMax largest accepted request message
      */
     CallAdmission(Services services, int messageBytesMax) {

@@ -15,8 +15,6 @@ import org.slf4j.Logger;
 /**
  * Handles exceptions on event loops by the rule of {@link FaultHandler}: an exception closes the call or connection
  * that caused it, an {@link Error} stops the member. Netty and gRPC would only log both. Thread-safe.
- *
- * @param faults stops the member
  */
 record CallGuard(FaultHandler faults) {
     private static final Logger LOG = Logs.of(CallGuard.class);

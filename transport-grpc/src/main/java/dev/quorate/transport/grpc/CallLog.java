@@ -34,7 +34,6 @@ final class CallLog {
     /**
      * Logs a call.
      *
-     * @param call the call
      * @param startNanos time at which it started
      * @param request its request, encoded
      * @param response its response; null if it has failed

@@ -32,7 +32,6 @@ final class ServerStreamCall extends ServerCall.Listener<Bytes> {
     /**
      * Handler of the calls of one RPC.
      *
-     * @param rpc the RPC
      * @param admission checks calls and returns the services for them
      * @param pool produces responses
      */

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Call with one request and one response. One object is the listener of the call, the callback of the service and the
  * task that sends the response, because this is the path of most requests.
- *
- * @param <A> type of the response
  */
 final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         implements BiConsumer<@Nullable A, @Nullable Throwable>, ReplyQueue.Reply {
@@ -45,8 +43,6 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     /**
      * Handler of the calls of one RPC.
      *
-     * @param <A> type of the response
-     * @param rpc the RPC
      * @param admission checks calls and returns the services for them
      * @param bytesOnLoopMax longest request that is decoded on the event loop
      * @param pool decodes longer requests

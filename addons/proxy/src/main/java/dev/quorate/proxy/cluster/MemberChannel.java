@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * Channel to a member, with the sockets and TLS of a member. A snapshot needs room for its window.
  *
  * @param channel the channel on Netty
- * @param responses the share for responses
  */
 record MemberChannel(Channel channel, MemoryShare responses) implements Channel {
     /** Bytes that a member may send on a stream beyond the requested messages. */

@@ -44,7 +44,6 @@ final class WatchIntake {
     /**
      * Creates an empty intake.
      *
-     * @param share the share for watches
      * @param executor opens streams again, outside all locks
      */
     WatchIntake(MemoryShare share, Executor executor) {

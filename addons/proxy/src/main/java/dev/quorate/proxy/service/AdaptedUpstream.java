@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * The members with a namespace, and with ordered reads if they are requested. As in etcd, locks and elections are in no
  * namespace.
  *
- * @param members the members
  * @param namespace prefix of the keys of clients; may be empty
  * @param ordered whether a client never reads an older revision than before
  * @param latestRevision latest revision that a client has read

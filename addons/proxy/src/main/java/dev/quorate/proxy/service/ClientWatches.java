@@ -71,7 +71,6 @@ final class ClientWatches implements WatchStream {
      * Opens a stream.
      *
      * @param shared shared watchers
-     * @param caller the client
      * @param kv service of the members with the permissions of the client
      * @param timer for repeated requests
      * @param onAvailable called when there is a response

@@ -18,7 +18,6 @@ import java.util.concurrent.TimeoutException;
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/health.go}.
  *
  * @param kv service without a user
- * @param leader the leader of the cluster
  */
 record ClusterHealth(Kv kv, LeaderWatch leader) implements Health {
     private static final RangeRequest READ = RangeRequest.of(Bytes.utf8("a"));

@@ -46,7 +46,6 @@ public final class ProxyCore implements ProxyServices {
      * @param registry registered proxies; null for none
      * @param self entry of this proxy in member lists; null for none
      * @param memberMetrics reads the metrics of a member
-     * @param memory the memory budget
      */
     // More than seven components: private; only the fields that the views of all callers share
     private record Parts(
@@ -73,11 +72,8 @@ public final class ProxyCore implements ProxyServices {
     /**
      * Creates the services, and starts to watch the leader and to register the proxy.
      *
-     * @param members the members
-     * @param options options of the proxy
      * @param executor runs short tasks on one thread; its shutdown ends the proxy
      * @param nanos monotonic clock, in nanoseconds
-     * @param memory the memory budget
      * @param metrics registry for the metrics of the proxy
      * @param memberMetrics reads the metrics of a member
      * @return the services for callers without a user

@@ -16,7 +16,6 @@ import java.util.Map;
  *
  * <p>Source: etcd v3.7.1, {@code client/v3/naming/endpoints}, {@code server/proxy/grpcproxy/register.go}.
  *
- * @param address address for clients
  * @param name host name of the proxy
  */
 record Registration(String address, String name) {

@@ -28,8 +28,6 @@ import java.util.stream.Stream;
 /**
  * Write that takes effect only while none of its keys has a claim. Asks the owners to release their claims, and tries
  * again. The members check the condition, so it also holds for a request that arrives after its timeout.
- *
- * @param <A> type of the response
  */
 final class UnclaimedWrite<A> {
     /** Far below the time for which an owner does not claim a released key again. */

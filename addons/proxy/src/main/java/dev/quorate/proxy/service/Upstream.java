@@ -28,8 +28,6 @@ public interface Upstream {
      * Creates a watcher with a connection of its own to a member that knows a leader. The connection ends when the
      * member loses its leader.
      *
-     * @param caller the caller
-     * @param request the request
      * @param responses receives the responses in order, one at a time
      * @return cancels the watcher; no response follows
      */
@@ -37,11 +35,7 @@ public interface Upstream {
 
     /** Receives the responses to a watcher. Methods must not block. */
     interface Responses {
-        /**
-         * Called for each response.
-         *
-         * @param response the response
-         */
+        /** Called for each response. */
         void onResponse(WatchResponse response);
 
         /**

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Response to a shared watcher, with the range of its revisions.
  *
- * @param response the response
  * @param first revision of the first event; without events, the revision after that of the header
  * @param next revision after that of the last event; without events, the revision after that of the header
  * @param bytes size of the response

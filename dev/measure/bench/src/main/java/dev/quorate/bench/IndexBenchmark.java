@@ -148,8 +148,6 @@ public class IndexBenchmark {
      * Counts the keys with a prefix.
      *
      * @param million the index
-     * @param prefix the prefix
-     * @return number of keys
      */
     @Benchmark
     public long count(Million million, Prefix prefix) {
@@ -159,7 +157,6 @@ public class IndexBenchmark {
     /**
      * Changes an existing key, and compacts its old version later.
      *
-     * @param million the index
      * @param batch number of puts that are published together
      * @return the published view
      */

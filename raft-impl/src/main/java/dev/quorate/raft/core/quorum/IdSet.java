@@ -24,7 +24,6 @@ public final class IdSet {
      * Creates a set.
      *
      * @param ids the ids; duplicates are ignored
-     * @return the set
      */
     public static IdSet of(Collection<Long> ids) {
         IdSet set = EMPTY;
@@ -34,11 +33,7 @@ public final class IdSet {
         return set;
     }
 
-    /**
-     * Returns the number of ids.
-     *
-     * @return the number
-     */
+    /** Returns the number of ids. */
     public int size() {
         return ids.length;
     }
@@ -56,7 +51,6 @@ public final class IdSet {
      * Returns an id by its position in unsigned order.
      *
      * @param position the position, from 0 on
-     * @return the id
      */
     public long at(int position) {
         return ids[position];
@@ -65,7 +59,6 @@ public final class IdSet {
     /**
      * Returns whether the set contains an id.
      *
-     * @param id the id
      * @return true if it does
      */
     public boolean contains(long id) {
@@ -80,7 +73,6 @@ public final class IdSet {
     /**
      * Returns a set with an additional id.
      *
-     * @param id the id
      * @return this set if it contains the id already
      */
     public IdSet with(long id) {
@@ -101,7 +93,6 @@ public final class IdSet {
     /**
      * Returns a set without an id.
      *
-     * @param id the id
      * @return this set if it does not contain the id
      */
     public IdSet without(long id) {
@@ -113,7 +104,6 @@ public final class IdSet {
     /**
      * Returns the union with another set.
      *
-     * @param other the other set
      * @return all ids of both sets
      */
     public IdSet union(IdSet other) {
@@ -127,7 +117,6 @@ public final class IdSet {
     /**
      * Returns the size of the symmetric difference with another set.
      *
-     * @param other the other set
      * @return the number of ids that are in only one of the sets
      */
     public int differences(IdSet other) {

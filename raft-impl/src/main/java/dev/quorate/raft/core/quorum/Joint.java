@@ -22,27 +22,17 @@ public record Joint(Majority incoming, Majority outgoing) {
      *
      * @param incoming voters of the new configuration
      * @param outgoing voters of the old configuration, empty unless the configuration is joint
-     * @return the quorum
      */
     public static Joint of(IdSet incoming, IdSet outgoing) {
         return new Joint(new Majority(incoming), new Majority(outgoing));
     }
 
-    /**
-     * Returns all voters of both configurations.
-     *
-     * @return their ids
-     */
+    /** Returns all voters of both configurations. */
     public IdSet ids() {
         return incoming.voters().union(outgoing.voters());
     }
 
-    /**
-     * Returns whether a member is a voter of one of the configurations.
-     *
-     * @param id id of the member
-     * @return true if it is
-     */
+    /** Returns whether a member is a voter of one of the configurations. */
     public boolean contains(long id) {
         return incoming.voters().contains(id) || outgoing.voters().contains(id);
     }
@@ -59,7 +49,6 @@ public record Joint(Majority incoming, Majority outgoing) {
     /**
      * Returns the highest index that both majorities have acknowledged.
      *
-     * @param acknowledged the acknowledged indexes
      * @return the index; {@link Majority#INFINITE} without voters
      */
     public long committedIndex(Majority.Acknowledged acknowledged) {
@@ -69,9 +58,6 @@ public record Joint(Majority incoming, Majority outgoing) {
     /**
      * Counts votes. A campaign is won if both majorities have granted their votes, and lost if one of them cannot any
      * more.
-     *
-     * @param ballot the votes
-     * @return the result
      */
     public VoteResult voteResult(Majority.Ballot ballot) {
         VoteResult one = incoming.voteResult(ballot);

@@ -12,8 +12,6 @@ import org.apiguardian.api.API;
  * other half.
  *
  * <p>Source: etcd-io/raft v3.7.0, {@code quorum/majority.go}.
- *
- * @param voters ids of the voters
  */
 @API(status = API.Status.INTERNAL)
 public record Majority(IdSet voters) {
@@ -29,7 +27,6 @@ public record Majority(IdSet voters) {
         /**
          * Returns the acknowledged index of a voter.
          *
-         * @param voterId id of the voter
          * @return the index, negative if it is unknown
          */
         long index(long voterId);
@@ -37,19 +34,13 @@ public record Majority(IdSet voters) {
 
     /** Provides the vote of each voter. */
     public interface Ballot {
-        /**
-         * Returns whether a voter has voted.
-         *
-         * @param voterId id of the voter
-         * @return true if it has
-         */
+        /** Returns whether a voter has voted. */
         boolean hasVoted(long voterId);
 
         /**
          * Returns whether a voter has granted its vote.
          *
          * @param voterId id of the voter, which has voted
-         * @return true if it has
          */
         boolean isYes(long voterId);
     }
@@ -57,7 +48,6 @@ public record Majority(IdSet voters) {
     /**
      * Returns the highest index that a majority has acknowledged.
      *
-     * @param acknowledged the acknowledged indexes
      * @return the index; {@link #INFINITE} without voters
      */
     public long committedIndex(Acknowledged acknowledged) {
@@ -79,7 +69,6 @@ public record Majority(IdSet voters) {
     /**
      * Counts votes.
      *
-     * @param ballot the votes
      * @return the result; {@link VoteResult#WON} without voters
      */
     public VoteResult voteResult(Ballot ballot) {

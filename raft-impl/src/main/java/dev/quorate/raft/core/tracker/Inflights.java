@@ -57,11 +57,7 @@ public final class Inflights {
         return line;
     }
 
-    /**
-     * Removes the appends up to an acknowledged entry.
-     *
-     * @param index the acknowledged index
-     */
+    /** Removes the appends up to an acknowledged entry. */
     public void freeUpTo(long index) {
         while (count > 0 && lastIndexes[start] <= index) {
             bytes -= sizes[start];

@@ -74,11 +74,7 @@ public final class Progress {
         next = match + 1;
     }
 
-    /**
-     * Stops sending appends, since a snapshot is sent.
-     *
-     * @param snapshotIndex index of the snapshot
-     */
+    /** Stops sending appends, since a snapshot is sent. */
     public void becomeSnapshot(long snapshotIndex) {
         become(ProgressState.SNAPSHOT);
         pendingSnapshot = snapshotIndex;
@@ -89,7 +85,6 @@ public final class Progress {
     /**
      * Records that an append was sent that begins at {@link #next}.
      *
-     * @param entries number of its entries
      * @param payloadBytes size of their data
      */
     public void sentEntries(int entries, long payloadBytes) {
@@ -114,18 +109,13 @@ public final class Progress {
     /**
      * Returns whether a commit index would advance the follower further than those sent before.
      *
-     * @param commit the commit index
      * @return true if it is worth sending
      */
     public boolean canBumpCommit(long commit) {
         return commit > sentCommit && sentCommit < next - 1;
     }
 
-    /**
-     * Records that a commit index was sent.
-     *
-     * @param commit the commit index
-     */
+    /** Records that a commit index was sent. */
     public void sentCommit(long commit) {
         sentCommit = commit;
     }
@@ -194,20 +184,12 @@ public final class Progress {
         pendingSnapshot = 0;
     }
 
-    /**
-     * Sets whether the member has responded since the last check of the quorum.
-     *
-     * @param active whether it has
-     */
+    /** Sets whether the member has responded since the last check of the quorum. */
     public void recentActive(boolean active) {
         recentActive = active;
     }
 
-    /**
-     * Returns whether the member has responded since the last check of the quorum.
-     *
-     * @return true if it has
-     */
+    /** Returns whether the member has responded since the last check of the quorum. */
     public boolean isRecentActive() {
         return recentActive;
     }
@@ -225,38 +207,22 @@ public final class Progress {
         return learner;
     }
 
-    /**
-     * Returns the mode of replication.
-     *
-     * @return the mode
-     */
+    /** Returns the mode of replication. */
     public ProgressState state() {
         return state;
     }
 
-    /**
-     * Returns the last index up to which the logs are known to match.
-     *
-     * @return the index
-     */
+    /** Returns the last index up to which the logs are known to match. */
     public long match() {
         return match;
     }
 
-    /**
-     * Returns the index of the next entry to send.
-     *
-     * @return the index
-     */
+    /** Returns the index of the next entry to send. */
     public long next() {
         return next;
     }
 
-    /**
-     * Returns the appends in flight.
-     *
-     * @return the appends
-     */
+    /** Returns the appends in flight. */
     public Inflights inflights() {
         return inflights;
     }

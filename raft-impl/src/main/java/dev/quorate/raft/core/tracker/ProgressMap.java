@@ -14,12 +14,7 @@ public final class ProgressMap {
     /** Called for each member. */
     @FunctionalInterface
     public interface Visitor {
-        /**
-         * Called for each member.
-         *
-         * @param id id of the member
-         * @param progress its progress
-         */
+        /** Called for each member. */
         void visit(long id, Progress progress);
     }
 
@@ -43,7 +38,6 @@ public final class ProgressMap {
     /**
      * Returns the progress of a member.
      *
-     * @param id id of the member
      * @return its progress, null if it is not a member
      */
     @Nullable
@@ -52,30 +46,17 @@ public final class ProgressMap {
         return at < 0 ? null : all[at];
     }
 
-    /**
-     * Returns whether a member has a progress.
-     *
-     * @param id id of the member
-     * @return true if it has
-     */
+    /** Returns whether a member has a progress. */
     public boolean contains(long id) {
         return position(id) >= 0;
     }
 
-    /**
-     * Returns the ids of all members.
-     *
-     * @return the ids
-     */
+    /** Returns the ids of all members. */
     public IdSet ids() {
         return ids;
     }
 
-    /**
-     * Calls a visitor for each member, in unsigned order of the ids.
-     *
-     * @param visitor the visitor
-     */
+    /** Calls a visitor for each member, in unsigned order of the ids. */
     public void forEach(Visitor visitor) {
         for (int i = 0; i < all.length; i++) {
             visitor.visit(ids.at(i), all[i]);

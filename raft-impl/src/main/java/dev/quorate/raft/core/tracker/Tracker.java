@@ -33,11 +33,7 @@ public final class Tracker {
         limits = new InflightLimits(inflightMessagesMax, inflightBytesMax);
     }
 
-    /**
-     * Returns the current configuration.
-     *
-     * @return the configuration
-     */
+    /** Returns the current configuration. */
     public Configuration configuration() {
         return configuration;
     }
@@ -54,7 +50,6 @@ public final class Tracker {
     /**
      * Replaces the configuration by a stored one.
      *
-     * @param confState the stored configuration
      * @param lastIndex last index of the log, at which new members are probed
      * @throws IllegalStateException if the configuration is invalid
      */
@@ -65,7 +60,6 @@ public final class Tracker {
     /**
      * Applies a committed configuration change.
      *
-     * @param change the change
      * @param lastIndex last index of the log, at which new members are probed
      * @throws IllegalStateException if the change is invalid in the current configuration
      */
@@ -88,7 +82,6 @@ public final class Tracker {
     /**
      * Resets the progress of all members at the beginning of a term or a role.
      *
-     * @param selfId id of this member
      * @param lastIndex last index of its log
      */
     public void reset(long selfId, long lastIndex) {
@@ -104,11 +97,7 @@ public final class Tracker {
         progress = fresh;
     }
 
-    /**
-     * Returns the highest index that a quorum has acknowledged.
-     *
-     * @return the index
-     */
+    /** Returns the highest index that a quorum has acknowledged. */
     public long committedIndex() {
         return configuration.voters().committedIndex(id -> {
             Progress member = progress.get(id);
@@ -116,11 +105,7 @@ public final class Tracker {
         });
     }
 
-    /**
-     * Returns whether a quorum has responded since the last check.
-     *
-     * @return true if it has
-     */
+    /** Returns whether a quorum has responded since the last check. */
     public boolean isQuorumActive() {
         return configuration.voters().voteResult(new Majority.Ballot() {
                     @Override

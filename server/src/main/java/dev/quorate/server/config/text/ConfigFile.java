@@ -58,7 +58,6 @@ public final class ConfigFile {
     /**
      * Reads the first document of a file.
      *
-     * @param text the file
      * @return texts, booleans, {@link BigDecimal}, lists and maps by key, in the order of the keys; empty for an empty
      *     file
      * @throws IllegalArgumentException if the text is not YAML, or not a mapping

@@ -73,7 +73,6 @@ final class ChangeSearch implements AutoCloseable {
     /**
      * Changes of one revision.
      *
-     * @param revision the revision
      * @param events changes in the watched ranges, with previous values
      */
     record Changes(long revision, List<Event> events) {}

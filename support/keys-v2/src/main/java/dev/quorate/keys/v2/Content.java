@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public record Content(
         Bytes value, boolean directory, @Nullable Long ttlSeconds, boolean refresh) {
-    /**
-     * Returns a file without a TTL.
-     *
-     * @param value content of the file
-     * @return the content
-     */
+    /** Returns a file without a TTL. */
     public static Content of(Bytes value) {
         return new Content(value, false, null, false);
     }

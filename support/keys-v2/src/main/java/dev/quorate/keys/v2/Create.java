@@ -9,8 +9,6 @@ import java.util.List;
 /**
  * Creates a file or directory that does not exist.
  *
- * @param path the node
- * @param content file or directory
  * @param ownLease lease of its TTL; 0 for none
  * @param nowMillis current time, for the TTL of a directory
  */

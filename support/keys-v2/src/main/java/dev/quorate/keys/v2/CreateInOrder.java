@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param permissions executes transactions for the caller
  * @param state numbers of other requests of this member
- * @param directory the directory
  * @param content file or directory
  * @param ownLease lease of its TTL; 0 for none
  * @param nowMillis current time, for the TTL of a directory

@@ -12,7 +12,6 @@ import java.util.List;
 /**
  * Deletes a file. The directories above it remain, even if a v3 client has created the file without them.
  *
- * @param path the file
  * @param condition required state of the file
  * @param action {@link Action#DELETE} or {@link Action#COMPARE_AND_DELETE}
  * @param directories treatment of a directory at the path

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param action kind of the event; null for a refresh, which causes no event
  * @param path the changed node
- * @param directory whether it is a directory
  */
 record JournalEntry(@Nullable Action action, NodePath path, boolean directory) {
     private static final String REFRESH = "refresh";

@@ -33,20 +33,12 @@ public enum KeyError {
         this.message = message;
     }
 
-    /**
-     * Returns the error code that clients know.
-     *
-     * @return the code
-     */
+    /** Returns the error code that clients know. */
     public int code() {
         return code;
     }
 
-    /**
-     * Returns the text of the error.
-     *
-     * @return the text
-     */
+    /** Returns the text of the error. */
     public String message() {
         return message;
     }

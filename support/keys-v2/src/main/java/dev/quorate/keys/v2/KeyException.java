@@ -19,11 +19,7 @@ public final class KeyException extends RuntimeException {
         this.index = index;
     }
 
-    /**
-     * Returns the kind of the error.
-     *
-     * @return the error
-     */
+    /** Returns the kind of the error. */
     public KeyError error() {
         return error;
     }

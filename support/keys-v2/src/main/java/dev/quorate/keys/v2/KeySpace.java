@@ -160,7 +160,6 @@ public final class KeySpace {
      * Stores a file, or creates a directory. An existing file is replaced.
      *
      * @param path path of the node
-     * @param content the new content
      * @return the change. Fails with {@code NOT_A_FILE} if the path is a directory
      */
     public CompletableFuture<KeyEvent> set(String path, Content content) {
@@ -177,7 +176,6 @@ public final class KeySpace {
      * Creates a file or directory.
      *
      * @param path path of the node
-     * @param content its content
      * @return the change. Fails with {@code KEY_EXISTS} if there is a node
      */
     public CompletableFuture<KeyEvent> create(String path, Content content) {
@@ -189,7 +187,6 @@ public final class KeySpace {
      * were created like this in the same directory, and equal to the created index unless there were concurrent writes.
      *
      * @param directory path of the directory
-     * @param content content of the node
      * @return the change
      */
     public CompletableFuture<KeyEvent> createInOrder(String directory, Content content) {
@@ -284,9 +281,7 @@ public final class KeySpace {
     /**
      * Replaces a file that fulfills a condition.
      *
-     * @param path path of the file
      * @param condition required state of the file
-     * @param content the new content
      * @return the change. Fails with {@code COMPARE_FAILED}, {@code KEY_NOT_FOUND} or {@code NOT_A_FILE}
      */
     public CompletableFuture<KeyEvent> compareAndSwap(String path, Condition condition, Content content) {
@@ -324,7 +319,6 @@ public final class KeySpace {
     /**
      * Deletes a file that fulfills a condition.
      *
-     * @param path path of the file
      * @param condition required state of the file
      * @return the change. Fails with {@code COMPARE_FAILED}, {@code KEY_NOT_FOUND} or {@code NOT_A_FILE}
      */

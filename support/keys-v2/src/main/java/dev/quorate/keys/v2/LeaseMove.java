@@ -21,9 +21,7 @@ import java.util.function.Predicate;
  * afterwards.
  *
  * @param store the store. The remaining nodes complete a permitted change, so they need no permission
- * @param directory the directory
  * @param from old lease
- * @param to new lease
  */
 record LeaseMove(Delegate store, NodePath directory, long from, long to) {
     /** Keys per transaction, which may have 128 operations. */

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * File and directory with the same path, one level of the tree. v3 clients can store both {@code /a} and {@code /a/b};
  * then there are a file and a directory with the same path.
  *
- * @param path the path
  * @param file the file; null if there is none
  * @param marker key that marks the directory; null if there is none
  * @param firstBelow first file below, without its value; null if there is none

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates a directory, also in place of a file.
  *
- * @param path the directory
  * @param content its TTL
  * @param ownLease lease of the TTL; 0 for none
  * @param nowMillis current time

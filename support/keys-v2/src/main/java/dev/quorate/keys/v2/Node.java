@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * File or directory. Immutable.
  *
  * @param key path of the node; {@code /} for the root
- * @param directory whether this is a directory
  * @param value content of a file; null for directories, and for nodes that were deleted
  * @param expiration time at which the node is deleted; null for none
  * @param nodes children of a directory that were read, in the order of their paths; without hidden ones

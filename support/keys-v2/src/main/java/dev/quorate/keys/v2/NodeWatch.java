@@ -84,11 +84,7 @@ public final class NodeWatch implements AutoCloseable {
         return EtcdException.causeOf(failure) instanceof EtcdException known && known.is(EtcdError.COMPACTED);
     }
 
-    /**
-     * Returns the revision of the store at which the watch was opened.
-     *
-     * @return the revision
-     */
+    /** Returns the revision of the store at which the watch was opened. */
     public long index() {
         return index;
     }

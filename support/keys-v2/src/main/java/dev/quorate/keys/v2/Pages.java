@@ -32,7 +32,6 @@ final class Pages {
     /**
      * Creates a reader.
      *
-     * @param store the store
      * @param range keys to read; not a single key
      * @param revision revision to read at; 0 for the current one of each page
      * @param consumer receives each page, and returns the key to continue from, {@link #NEXT} or {@link #END}

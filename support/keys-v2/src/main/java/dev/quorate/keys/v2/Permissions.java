@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the permissions of a request from the keys that its transaction changes and that its result shows. Metadata
  * needs no permission, and neither does the check whether a part of the request's own path exists.
- *
- * @param caller the caller
  */
 record Permissions(Delegate caller) {
     boolean mayRead(KeyRange range) {

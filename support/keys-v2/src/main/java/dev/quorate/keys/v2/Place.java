@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * State of a path and of its ancestor directories at one revision.
  *
- * @param revision the revision
  * @param above directories above, from the top, without the root
  * @param node the path itself
  * @param replaced revision of the last {@code set} that replaced the file; 0 for none

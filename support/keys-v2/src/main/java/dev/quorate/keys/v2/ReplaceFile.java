@@ -13,8 +13,6 @@ import java.util.Objects;
 /**
  * Changes a file that exists, and keeps its created index.
  *
- * @param path the file
- * @param content its new content
  * @param condition required state of the file
  * @param action {@link Action#UPDATE} or {@link Action#COMPARE_AND_SWAP}
  * @param ownLease lease of its TTL; 0 for none

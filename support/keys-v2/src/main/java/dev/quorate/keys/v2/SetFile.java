@@ -13,8 +13,6 @@ import java.util.List;
 /**
  * Stores a file, whether or not it exists.
  *
- * @param path the file
- * @param content its content
  * @param ownLease lease of its TTL; 0 for none
  * @param besideDirectory whether a v3 client has stored both this file and keys below its path
  */

@@ -34,7 +34,6 @@ public final class CallHandlers {
      * Returns whether there is a handler.
      *
      * @param name name of the call
-     * @return true if so
      */
     public boolean contains(String name) {
         return handlers.containsKey(name);
@@ -43,8 +42,6 @@ public final class CallHandlers {
     /**
      * Runs the handler of a call.
      *
-     * @param name name of the call
-     * @param request the request
      * @return the response; fails only with a {@link PeerCallException}, whose reason is {@link Reason#NOT_HANDLED} or
      *     {@link Reason#REFUSED}
      */

@@ -21,14 +21,12 @@ public final class EntryBlock {
          * Returns the length of the prefix.
          *
          * @param entryBytes length of the encoded entry
-         * @return bytes
          */
         int prefixBytes(int entryBytes);
 
         /**
          * Writes the prefix.
          *
-         * @param writer the target
          * @param entryBytes length of the encoded entry
          */
         void writePrefix(ProtoWriter writer, int entryBytes);
@@ -42,7 +40,6 @@ public final class EntryBlock {
     /**
      * Creates a block that is not encoded yet.
      *
-     * @param entries the entries
      * @param framing prefix of each entry
      */
     public EntryBlock(List<Entry> entries, Framing framing) {
@@ -72,11 +69,7 @@ public final class EntryBlock {
                 && entries.get(count - 1) == others.get(count - 1);
     }
 
-    /**
-     * Returns the length of {@link #bytes}, without encoding the entries.
-     *
-     * @return bytes
-     */
+    /** Returns the length of {@link #bytes}, without encoding the entries. */
     public long size() {
         return size;
     }

@@ -47,11 +47,7 @@ public final class InboundMessageFilter {
         this.localId = localId;
     }
 
-    /**
-     * Sets the receiver. Must be called before the first message arrives.
-     *
-     * @param target the receiver
-     */
+    /** Sets the receiver. Must be called before the first message arrives. */
     public void open(Receiver target) {
         receiver = new GuardedReceiver(target);
     }
@@ -67,7 +63,6 @@ public final class InboundMessageFilter {
     /**
      * Returns whether a member was removed from the cluster.
      *
-     * @param memberId the member
      * @return true if its messages are rejected
      */
     public boolean isRemoved(long memberId) {
@@ -110,7 +105,6 @@ public final class InboundMessageFilter {
     /**
      * Processes a message that arrived outside of a stream.
      *
-     * @param message the message
      * @return the reason for the sender if the message is rejected
      */
     public Optional<String> receive(Message message) {
@@ -149,7 +143,6 @@ public final class InboundMessageFilter {
     /**
      * Checks sender and receiver of a message.
      *
-     * @param message the message
      * @return the reason for the sender if the message is rejected
      */
     public Optional<String> reject(Message message) {
@@ -180,7 +173,6 @@ public final class InboundMessageFilter {
     /**
      * Returns the receiver.
      *
-     * @return the receiver
      * @throws NullPointerException if the transport was not started
      */
     public GuardedReceiver receiver() {

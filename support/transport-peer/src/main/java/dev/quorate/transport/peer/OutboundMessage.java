@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Message in the send queue of a peer.
  *
- * @param message the message
  * @param entries its entries; null if it has none
  */
 @API(status = API.Status.INTERNAL)

@@ -23,7 +23,6 @@ public final class Outbox {
     /**
      * Appends a message.
      *
-     * @param message the message
      * @return false if the queue is full and the message was dropped
      */
     public synchronized boolean offer(OutboundMessage message) {
@@ -49,11 +48,7 @@ public final class Outbox {
         return first;
     }
 
-    /**
-     * Returns whether there are no messages.
-     *
-     * @return true if so
-     */
+    /** Returns whether there are no messages. */
     public synchronized boolean isEmpty() {
         return queue.isEmpty();
     }

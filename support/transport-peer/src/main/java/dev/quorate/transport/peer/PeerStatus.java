@@ -69,11 +69,7 @@ public final class PeerStatus {
         LOG.atInfo().addKeyValue("remote-peer-id", Long.toHexString(peerId)).log("stopped remote peer");
     }
 
-    /**
-     * Returns whether the peer is connected.
-     *
-     * @return true if so
-     */
+    /** Returns whether the peer is connected. */
     public boolean isActive() {
         return active;
     }

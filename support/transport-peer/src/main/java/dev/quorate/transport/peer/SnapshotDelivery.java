@@ -42,7 +42,6 @@ public final class SnapshotDelivery {
      * Passes a snapshot to the receiver. Blocks until it is saved.
      *
      * @param message the snapshot message, already checked
-     * @param content content of the snapshot
      * @param transfer the transfer that provides the content
      * @throws IOException if the content is incomplete or could not be saved
      */

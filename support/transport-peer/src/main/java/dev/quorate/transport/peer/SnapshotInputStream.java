@@ -81,20 +81,12 @@ public abstract class SnapshotInputStream extends InputStream {
         }
     }
 
-    /**
-     * Returns the amount of received data.
-     *
-     * @return bytes
-     */
+    /** Returns the amount of received data. */
     public final synchronized long receivedBytes() {
         return receivedBytes;
     }
 
-    /**
-     * Returns the amount of data that the reader has not read yet.
-     *
-     * @return bytes
-     */
+    /** Returns the amount of data that the reader has not read yet. */
     protected final synchronized long unreadBytes() {
         return receivedBytes - readBytes;
     }

@@ -36,7 +36,6 @@ public abstract class SnapshotSender {
         /**
          * Writes data, and waits while the connection accepts none.
          *
-         * @param chunk the data
          * @throws IOException if the connection has failed
          * @throws InterruptedException if the transfer was cancelled
          */
@@ -46,7 +45,6 @@ public abstract class SnapshotSender {
     /**
      * Creates a transfer.
      *
-     * @param message the snapshot message
      * @param state content of the snapshot; closed when the transfer has ended
      * @param peer the receiver
      */
@@ -100,7 +98,6 @@ public abstract class SnapshotSender {
      * Connects to the peer, sends message and content, and waits until the peer has saved them. Closes the connection
      * in any case.
      *
-     * @param snapshot the message
      * @param content content of the snapshot, to be sent by {@link #copy}
      * @throws IOException if the transfer has failed
      * @throws InterruptedException if the transfer was cancelled

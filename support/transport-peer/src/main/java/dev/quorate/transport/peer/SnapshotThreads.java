@@ -25,7 +25,6 @@ public final class SnapshotThreads {
     /**
      * Starts a thread. An exception of the task is reported as a failure of one connection.
      *
-     * @param name name of the thread
      * @param task the transfer
      * @return false if the transport was closed; the task does not run then
      */

@@ -75,7 +75,6 @@ public final class CallStats {
      * @param requests number of operations that write
      * @param requestBytes size of the request; for a transaction, of its executed operations
      * @param responses number of keys read or deleted
-     * @param responseBytes size of the response
      * @param content description of the request
      */
     private record Sizes(long requests, int requestBytes, long responses, int responseBytes, String content) {

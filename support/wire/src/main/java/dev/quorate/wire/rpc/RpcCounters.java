@@ -60,9 +60,7 @@ public final class RpcCounters {
      * Registers the counters of an RPC.
      *
      * @param metrics the registry
-     * @param rpc the RPC
      * @param durations whether to measure the duration of calls, too
-     * @return the counters
      */
     public static RpcCounters of(Metrics metrics, Rpc rpc, boolean durations) {
         int slash = rpc.name().indexOf('/');
@@ -116,11 +114,7 @@ public final class RpcCounters {
         sent.add(1);
     }
 
-    /**
-     * Counts a call that has ended.
-     *
-     * @param code its status code
-     */
+    /** Counts a call that has ended. */
     public void handled(StatusCode code) {
         handled[code.ordinal()].add(1);
     }

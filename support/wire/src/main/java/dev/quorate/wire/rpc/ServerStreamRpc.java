@@ -11,8 +11,6 @@ import org.apiguardian.api.API;
 /**
  * RPC with one request and a stream of responses that are produced on demand.
  *
- * @param <Q> type of the request
- * @param method the RPC
  * @param service opens the stream
  */
 @API(status = API.Status.INTERNAL)

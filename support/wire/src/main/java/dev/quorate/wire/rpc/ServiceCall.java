@@ -6,12 +6,7 @@ import dev.quorate.api.memory.ResponseMemory;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
-/**
- * Call of the service that answers an RPC.
- *
- * @param <Q> type of the request
- * @param <A> type of the result
- */
+/** Call of the service that answers an RPC. */
 @FunctionalInterface
 @API(status = API.Status.INTERNAL)
 public interface ServiceCall<Q, A> {

@@ -7,8 +7,6 @@ import org.apiguardian.api.API;
 /**
  * Streaming RPC that each transport serves with code of its own, because it depends on the flow control of the
  * connection. Learners refuse it.
- *
- * @param method the RPC
  */
 @API(status = API.Status.INTERNAL)
 public record StreamRpc(Method<?, ?> method) implements Rpc {}

@@ -16,9 +16,6 @@ import org.apiguardian.api.API;
 /**
  * RPC with one request and one response.
  *
- * @param <Q> type of the request
- * @param <A> type of the response
- * @param method the RPC
  * @param service answers a request
  * @param encoder encodes a response; the result may share memory with it
  */
@@ -41,8 +38,6 @@ public record UnaryRpc<Q, A>(Method<Q, A> method, ServiceCall<Q, A> service, Fun
     /**
      * Encodes a response, and counts it in the account of its call.
      *
-     * @param response the response
-     * @param memory account of the call
      * @return the encoded message, whose length fits an {@code int}
      * @throws EtcdException if the response cannot be sent
      */

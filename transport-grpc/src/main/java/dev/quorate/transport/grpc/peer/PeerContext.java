@@ -7,7 +7,6 @@ import dev.quorate.transport.peer.InboundMessageFilter;
 /**
  * Parts of the transport that all peers share.
  *
- * @param loop the event loop
  * @param channels opens connections
  * @param identity identity of this member
  * @param filter passes received messages to the receiver

@@ -24,7 +24,6 @@ public final class KeepAliveOptions {
                 : nioTimers();
     }
 
-    /** Returns the options for a channel of NIO. */
     public static List<ChannelOption<Integer>> nioTimers() {
         try (Socket unconnected = new Socket()) {
             return TcpKeepAlive.timers(unconnected.supportedOptions()).stream()

@@ -35,8 +35,6 @@ final class GatewayStream {
     /**
      * Creates a call.
      *
-     * @param type type of the responses
-     * @param settings settings of the gateway
      * @param counters counts the call and its responses
      */
     GatewayStream(Descriptor type, GatewayCall.Settings settings, RpcCounters counters) {

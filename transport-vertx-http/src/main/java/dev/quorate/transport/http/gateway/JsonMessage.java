@@ -24,7 +24,6 @@ final class JsonMessage {
     /**
      * Creates a converter and writes the opening bracket.
      *
-     * @param type type of the message
      * @param text receives the JSON
      */
     JsonMessage(Descriptor type, JsonText text) {

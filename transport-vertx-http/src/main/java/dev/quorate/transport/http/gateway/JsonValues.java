@@ -36,7 +36,6 @@ final class JsonValues {
     /**
      * Creates a reader.
      *
-     * @param body the request body
      * @param bytesMax maximum length of a value
      * @param budget limits the values that arrive in several pieces
      * @param loop runs tasks on the event loop

@@ -26,7 +26,6 @@ final class ResponseLines implements Body {
     /**
      * Creates the body.
      *
-     * @param type type of the responses
      * @param first the first response, which the gateway has awaited to know the HTTP status
      * @param responses the other ones
      * @param counters counts the responses

@@ -10,11 +10,9 @@ import java.util.Optional;
 /**
  * HTTP request of a call between members: etcd's own form if etcd has the call, otherwise a path of Quorate.
  *
- * @param name name of the call
  * @param method GET or POST
  * @param path path of the request, without the argument
  * @param requestInPath whether the argument is appended to the path, instead of being the body
- * @param contentType content type of the response
  */
 record CallPath(String name, HttpMethod method, String path, boolean requestInPath, String contentType) {
     private static final String JSON = "application/json";

@@ -11,7 +11,6 @@ public interface Handler {
     /**
      * Answers a request. Must not block the calling thread, which is an event loop.
      *
-     * @param request the request
      * @return the reply. If it fails, the client gets status 500
      */
     CompletableFuture<? extends Reply> handle(HttpRequest request);
@@ -20,8 +19,6 @@ public interface Handler {
      * Returns a handler that accepts only one method and answers requests with others with status 405.
      *
      * @param method such as {@code GET}
-     * @param handler answers requests with that method
-     * @return the handler
      */
     static Handler only(String method, Handler handler) {
         return request -> request.method().equals(method)

@@ -37,18 +37,12 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
      * Returns a page with status 200.
      *
      * @param type type of the body, such as {@link #TEXT}
-     * @param body the text
-     * @return the page
      */
     public static Page ok(String type, String body) {
         return new Page(OK, Map.of(TYPE, type), Bytes.utf8(body));
     }
 
-    /**
-     * Returns an empty page with status 200.
-     *
-     * @return the page
-     */
+    /** Returns an empty page with status 200. */
     public static Page empty() {
         return new Page(OK, Map.of(), Bytes.EMPTY);
     }
@@ -57,8 +51,6 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
      * Returns plain text that browsers must not interpret as anything else.
      *
      * @param status HTTP status code
-     * @param body the text
-     * @return the page
      */
     public static Page text(int status, String body) {
         Map<String, String> headers = new LinkedHashMap<>();
@@ -72,7 +64,6 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
      *
      * @param status HTTP status code
      * @param message the reason
-     * @return the page
      */
     public static Page error(int status, String message) {
         return text(status, message + "\n");
@@ -82,7 +73,6 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
      * Returns the reply to a request that is not valid HTTP. The server closes the connection after it.
      *
      * @param message the reason
-     * @return the page
      */
     public static Page badRequest(String message) {
         Map<String, String> headers = new LinkedHashMap<>();
@@ -116,8 +106,6 @@ public record Page(int status, Map<String, String> headers, Bytes body) implemen
     /**
      * Adds a header before the existing ones.
      *
-     * @param name name of the header
-     * @param value its value
      * @return the changed page
      */
     public Page with(String name, String value) {

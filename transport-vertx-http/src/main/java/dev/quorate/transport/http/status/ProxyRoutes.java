@@ -28,7 +28,6 @@ public final class ProxyRoutes implements RouteSet {
     /**
      * Creates the routes.
      *
-     * @param services services of the proxy
      * @param metrics counts health checks
      * @param metricsText returns the metrics of the proxy in Prometheus' text format
      */

@@ -59,7 +59,6 @@ public final class StatusRoutes implements RouteSet {
      * @param services services of the member
      * @param metrics counts health checks
      * @param metricsText returns all metrics in Prometheus' text format
-     * @return the routes
      */
     public static StatusRoutes ofMetricsPort(Services services, Metrics metrics, Supplier<String> metricsText) {
         return new StatusRoutes(services, metrics, metricsText, true);

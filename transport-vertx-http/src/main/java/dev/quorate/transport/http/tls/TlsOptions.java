@@ -35,7 +35,6 @@ public final class TlsOptions extends JdkSSLEngineOptions {
     /**
      * Creates options. The first call takes up to a second, because Netty reads the certificates of the platform.
      *
-     * @param contexts creates the contexts
      * @param clientAuth whether a server requires certificates of its clients
      * @param versions enabled versions of TLS, as the JDK names them
      * @param cipherSuites enabled cipher suites in the order of preference; unsupported ones are ignored
@@ -59,7 +58,6 @@ public final class TlsOptions extends JdkSSLEngineOptions {
      * the text of etcd.
      *
      * @param failure exception of the connection
-     * @return the reason
      */
     public static String reasonOf(Throwable failure) {
         if (failure instanceof NotSslRecordException) { // its message may contain the bytes of the request

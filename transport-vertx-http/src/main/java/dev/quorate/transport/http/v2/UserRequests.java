@@ -37,7 +37,6 @@ record UserRequests(Auth auth, List<String> names) {
      * Body of a request that creates or changes a user.
      *
      * @param password the password; empty to keep it
-     * @param roles roles of a new user
      * @param grant roles to add
      * @param revoke roles to remove
      */
