@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compiles and runs the Java blocks of the documents. A block is the body of a method, which may use the variables
- * {@code store} and {@code directory}, both empty. Its output must be the lines that its comments announce as
+ * {@code store} and {@code directory}, which are empty. Its output must be the lines that its comments announce as
  * {@code // prints TEXT}.
  */
 @Timeout(120)
