@@ -2,6 +2,8 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.transport.grpc.call.CallStream;
+import dev.quorate.transport.grpc.call.ResponseFrames;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -22,8 +24,7 @@ final class CallMemory implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        InboundCall inbound = InboundCalls.starting();
-        if (inbound == null) {
+        if (!(CallStream.starting() instanceof InboundCall inbound)) {
             return next.startCall(call, headers);
         }
         ServerCall<Q, A> watched = new SimpleForwardingServerCall<>(call) {
@@ -34,12 +35,12 @@ final class CallMemory implements ServerInterceptor {
             }
         };
         MethodType type = call.getMethodDescriptor().getType();
-        boolean several = type != UnaryCall.TYPE && !type.clientSendsOneMessage();
+        boolean several = type != ResponseFrames.UNARY_TYPE && !type.clientSendsOneMessage();
         if (!several && !headers.containsKey(ENCODING)) {
             return next.startCall(watched, headers);
         }
         if (several && !inbound.becomeStream()) {
-            watched.close(InboundCalls.NO_ROOM, new Metadata());
+            watched.close(StreamOwner.NO_ROOM, new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return new SimpleForwardingServerCallListener<>(next.startCall(watched, headers)) {

@@ -4,8 +4,8 @@ package dev.quorate.transport.grpc;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.log.Logs;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.AttributeKey;
@@ -34,6 +34,9 @@ final class ClientConnections {
      * counts twice until it is known to be gRPC.
      */
     static final int CONNECTION_BYTES = 8 << 10;
+
+    /** Limit of the headers of a request. */
+    static final int METADATA_BYTES_MAX = 1 << 20;
 
     private static final Logger LOG = Logs.of(ClientConnections.class);
     private static final AttributeKey<Entry> ENTRY = AttributeKey.valueOf(ClientConnections.class, "entry");
@@ -192,7 +195,7 @@ final class ClientConnections {
 
     private void displace(Entry entry) {
         remove(entry);
-        later(entry.channel, () -> abort(entry.channel));
+        later(entry.channel, () -> CallGuard.abort(entry.channel));
     }
 
     private synchronized void remove(Entry entry) {
@@ -227,14 +230,8 @@ final class ClientConnections {
      * were cancelled instead, clients would give up.
      */
     void closeGrpc() {
-        grpc.forEach(ClientConnections::abort);
+        grpc.forEach(CallGuard::abort);
         grpc.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS_MAX);
-    }
-
-    /** Closes a socket, but not through the HTTP/2 handler, which would wait for the calls. */
-    static void abort(Channel connection) {
-        ChannelHandlerContext first = connection.pipeline().firstContext();
-        (first == null ? connection : first).close();
     }
 
     /** Runs a task on the event loop of a connection, unless the server has stopped. */

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.channel.Channel;
 
 /** Memory of bytes that belong to no request yet. If it is displaced, their connection is closed. */
@@ -16,6 +17,6 @@ final class ConnectionClaim extends RequestMemory.Claim {
 
     @Override
     protected void displaced() {
-        ClientConnections.later(connection, () -> ClientConnections.abort(connection));
+        ClientConnections.later(connection, () -> CallGuard.abort(connection));
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.transport.grpc.call.ResponseFrames;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -24,15 +25,15 @@ final class DirectCall extends ServerCall<Bytes, Bytes> implements ChannelFuture
     private static final Listener<Bytes> NOBODY = new Listener<>() {};
 
     private final ServerMethodDefinition<Bytes, Bytes> method;
-    private final InboundCalls calls;
+    private final StreamOwner calls;
     private final Http2Stream stream;
     private Listener<Bytes> listener = NOBODY;
     private @Nullable Bytes response;
     private boolean closed;
     private boolean cancelled;
 
-    @SuppressWarnings("unchecked") // the methods of UnaryCall.TYPE pass bytes
-    DirectCall(ServerMethodDefinition<?, ?> method, InboundCalls calls, Http2Stream stream) {
+    @SuppressWarnings("unchecked") // the methods of ResponseFrames.UNARY_TYPE pass bytes
+    DirectCall(ServerMethodDefinition<?, ?> method, StreamOwner calls, Http2Stream stream) {
         this.method = (ServerMethodDefinition<Bytes, Bytes>) method;
         this.calls = calls;
         this.stream = stream;

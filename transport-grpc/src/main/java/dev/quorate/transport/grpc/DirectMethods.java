@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc;
 
+import dev.quorate.transport.grpc.call.ResponseFrames;
 import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
@@ -49,7 +50,7 @@ final class DirectMethods {
     DirectMethods(List<ServerServiceDefinition> services) {
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-                if (method.getMethodDescriptor().getType() == UnaryCall.TYPE) {
+                if (method.getMethodDescriptor().getType() == ResponseFrames.UNARY_TYPE) {
                     byPath.put(AsciiString.of("/" + method.getMethodDescriptor().getFullMethodName()), method);
                 }
             }

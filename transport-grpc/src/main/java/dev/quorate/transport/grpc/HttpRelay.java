@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.log.Logs;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -73,7 +74,7 @@ final class HttpRelay implements HttpSide {
         context.pipeline().addAfter(context.name(), null, fromClient);
         Bootstrap relayed = bootstrap(client, new FromEndpoint(client, fromClient.headers, guard))
                 .attr(CALLS, ClientConnections.callsOf(client))
-                .attr(ABORT, () -> ClientConnections.abort(client));
+                .attr(ABORT, () -> CallGuard.abort(client));
         connect(client, relayed, http2 ? address + HttpEndpoint.HTTP2_SUFFIX : address, connection -> {
             if (connection == null) {
                 client.close();

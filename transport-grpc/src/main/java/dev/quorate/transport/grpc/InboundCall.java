@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.transport.grpc.call.CallStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: gRPC, {@code doc/PROTOCOL-HTTP2.md}, Length-Prefixed-Message.
  */
-final class InboundCall extends RequestMemory.Claim {
+final class InboundCall extends RequestMemory.Claim implements CallStream.Source {
     /** Memory of an open call, in Netty, gRPC and the member. */
     private static final int CALL_BYTES = 1792;
 
@@ -48,6 +49,21 @@ final class InboundCall extends RequestMemory.Claim {
     private static final int PREFIX_BYTES = 5;
     private static final int LARGE_WINDOW_BYTES = 1 << 20;
 
+    /** The connection of a call. */
+    interface Owner extends StreamOwner {
+        int messageBytesMax();
+
+        CallStream streamOf(Http2Stream stream);
+
+        /** Starts a direct call, or gives data to gRPC, which returns it to the stream's window as it reads. */
+        void pass(InboundCall call, Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception;
+
+        void widen(Http2Stream stream, int bytes) throws Http2Exception;
+
+        /** Ends a call with {@link #NO_ROOM}. For gRPC, the client has cancelled it. */
+        void refuse(Http2Stream stream) throws Http2Exception;
+    }
+
     /** Headers that wait for the first data; null once the call has started. */
     DirectMethods.@Nullable Head head;
     /** Null if gRPC serves the call. */
@@ -60,7 +76,7 @@ final class InboundCall extends RequestMemory.Claim {
     private @Nullable Future<?> timer;
     private boolean expired;
 
-    private final InboundCalls calls;
+    private final Owner calls;
     private final Http2Stream stream;
     private int headerBytes;
     private boolean open = true;
@@ -96,7 +112,7 @@ final class InboundCall extends RequestMemory.Claim {
     private boolean widened;
     private boolean displaceable;
 
-    InboundCall(InboundCalls calls, Http2Stream stream) {
+    InboundCall(Owner calls, Http2Stream stream) {
         super(calls.memory());
         this.calls = calls;
         this.stream = stream;
@@ -108,7 +124,8 @@ final class InboundCall extends RequestMemory.Claim {
         return grow(CALL_BYTES + bytesOfHeaders);
     }
 
-    CallStream stream() {
+    @Override
+    public CallStream stream() {
         return calls.streamOf(stream);
     }
 
@@ -198,7 +215,7 @@ final class InboundCall extends RequestMemory.Claim {
             return true;
         }
         roomRequested = true;
-        long atOnce = Math.max(0, InboundCalls.STREAM_WINDOW_BYTES - (messageBytes - missingBytes));
+        long atOnce = Math.max(0, StreamOwner.STREAM_WINDOW_BYTES - (messageBytes - missingBytes));
         if (!reserve(atOnce + SPARE_BYTES)) {
             return false;
         }

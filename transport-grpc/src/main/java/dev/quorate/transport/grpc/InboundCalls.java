@@ -2,8 +2,9 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.transport.grpc.call.CallStream;
+import dev.quorate.transport.grpc.call.ResponseFrames;
 import io.grpc.Attributes;
-import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -20,7 +21,6 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.util.concurrent.FastThreadLocal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,23 +31,12 @@ import org.jspecify.annotations.Nullable;
  * memory. The headers of a unary call wait here for its first data, which decides between a {@link DirectCall} and
  * gRPC. A request that is no call becomes a {@link PageStream}. Confined to the event loop of the connection.
  */
-final class InboundCalls extends Http2FrameListenerDecorator {
-    /**
-     * Data that a client may send on a stream before its message has room. Fixed, because an adaptive window costs a
-     * ping per request on connections with little traffic.
-     */
-    static final int STREAM_WINDOW_BYTES = 65_535;
-
-    static final Status NO_ROOM = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
-
+final class InboundCalls extends Http2FrameListenerDecorator implements InboundCall.Owner {
     /** So large that the streams which wait for room do not delay other streams. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
     /** A connection with more open streams leaves the last room to other connections. */
     private static final int MANY_STREAMS = 16;
-
-    /** The call that is starting. gRPC starts a call while it reads its headers, because it has no executor. */
-    private static final FastThreadLocal<@Nullable InboundCall> STARTING = new FastThreadLocal<>();
 
     private final Http2ConnectionHandler http2;
     private final ClientConnections.Entry connection;
@@ -73,15 +62,16 @@ final class InboundCalls extends Http2FrameListenerDecorator {
     InboundCalls(
             Http2ConnectionHandler http2,
             ClientConnections.Entry connection,
-            SharedPort.Limits limits,
+            RequestMemory memory,
+            int messageBytesMax,
             DirectMethods methods,
             Attributes attributes,
             @Nullable HttpRelay pages) {
         super(http2.decoder().frameListener());
         this.http2 = http2;
         this.connection = connection;
-        this.memory = limits.requests();
-        this.messageBytesMax = limits.messageBytesMax();
+        this.memory = memory;
+        this.messageBytesMax = messageBytesMax;
         this.methods = methods;
         this.attributes = attributes;
         this.pages = pages;
@@ -124,36 +114,38 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         justRead.clear();
     }
 
-    /** Returns the call that is starting on this thread; null on a server without these counts. */
-    static @Nullable InboundCall starting() {
-        return STARTING.get();
-    }
-
-    RequestMemory memory() {
+    @Override
+    public RequestMemory memory() {
         return memory;
     }
 
-    ClientConnections.Entry connection() {
+    @Override
+    public ClientConnections.Entry connection() {
         return connection;
     }
 
-    int messageBytesMax() {
+    @Override
+    public int messageBytesMax() {
         return messageBytesMax;
     }
 
-    Attributes attributes() {
+    @Override
+    public Attributes attributes() {
         return attributes;
     }
 
-    EventLoop loop() {
+    @Override
+    public EventLoop loop() {
         return connection.channel().eventLoop();
     }
 
-    ResponseFrames responses() {
+    @Override
+    public ResponseFrames responses() {
         return Objects.requireNonNull(responses);
     }
 
-    CallStream streamOf(Http2Stream stream) {
+    @Override
+    public CallStream streamOf(Http2Stream stream) {
         return new CallStream(connection.channel(), http2, stream.id());
     }
 
@@ -161,7 +153,8 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         return servedPages;
     }
 
-    boolean hasManyStreams() {
+    @Override
+    public boolean hasManyStreams() {
         return http2.connection().numActiveStreams() > MANY_STREAMS;
     }
 
@@ -227,12 +220,12 @@ final class InboundCalls extends Http2FrameListenerDecorator {
 
     private void startInGrpc(InboundCall call, int streamId, Http2Headers headers, boolean endOfStream)
             throws Http2Exception {
-        STARTING.set(call);
+        CallStream.setStarting(call);
         try { // gRPC ignores priorities and the padding of headers
             super.onHeadersRead(
                     context, streamId, headers, 0, Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT, false, 0, endOfStream);
         } finally {
-            STARTING.set(null);
+            CallStream.setStarting(null);
         }
     }
 
@@ -267,8 +260,8 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         return call.isOpen() ? padding : 0; // closing a stream has returned its bytes to the window
     }
 
-    /** Starts a direct call, or gives data to gRPC, which returns it to the window of the stream as it reads. */
-    void pass(InboundCall call, Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception {
+    @Override
+    public void pass(InboundCall call, Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception {
         DirectMethods.Head head = call.head;
         if (head == null) {
             int unused = super.onDataRead(context, stream.id(), data, 0, endOfStream);
@@ -279,20 +272,21 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         DirectCall direct = new DirectCall(head.method(), this, stream);
         call.head = null;
         call.direct = direct;
-        STARTING.set(call);
+        CallStream.setStarting(call);
         try {
             direct.serve(head, data);
         } finally {
-            STARTING.set(null);
+            CallStream.setStarting(null);
         }
     }
 
-    void widen(Http2Stream stream, int bytes) throws Http2Exception {
+    @Override
+    public void widen(Http2Stream stream, int bytes) throws Http2Exception {
         http2.decoder().flowController().incrementWindowSize(stream, bytes);
     }
 
-    /** Ends a call with {@link #NO_ROOM}. For gRPC, the client has cancelled it. */
-    void refuse(Http2Stream stream) throws Http2Exception {
+    @Override
+    public void refuse(Http2Stream stream) throws Http2Exception {
         ChannelHandlerContext current = context;
         if (current == null || !forget(stream)) {
             return;
@@ -325,8 +319,8 @@ final class InboundCalls extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Runs a step on the event loop, outside of a read. May be called on any thread. */
-    void later(Step step) {
+    @Override
+    public void later(Step step) {
         Channel channel = connection.channel();
         ClientConnections.later(channel, () -> {
             try {
@@ -336,10 +330,5 @@ final class InboundCalls extends Http2FrameListenerDecorator {
                 http2.onError(context, false, e);
             }
         });
-    }
-
-    /** Work on a stream. */
-    interface Step {
-        void run() throws Http2Exception;
     }
 }

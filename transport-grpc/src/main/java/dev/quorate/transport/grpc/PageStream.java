@@ -2,6 +2,8 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.transport.grpc.call.CallGuard;
+import dev.quorate.transport.grpc.call.CallStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -36,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class PageStream extends RequestMemory.Claim {
     private static final int STREAM_BYTES = 2 * ClientConnections.CONNECTION_BYTES;
     private static final HttpDecoderConfig RESPONSES = new HttpDecoderConfig()
-            .setMaxHeaderSize(4 * SharedPort.METADATA_BYTES_MAX) // a redirect repeats the path, with escapes
+            .setMaxHeaderSize(4 * ClientConnections.METADATA_BYTES_MAX) // a redirect repeats the path, with escapes
             .setMaxChunkSize(4 * Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
 
-    private final InboundCalls calls;
+    private final StreamOwner calls;
     private final CallStream stream;
     private @Nullable PageRequest request;
     private @Nullable Channel endpoint;
@@ -55,7 +57,7 @@ final class PageStream extends RequestMemory.Claim {
 
     private boolean answered;
 
-    PageStream(InboundCalls calls, CallStream stream) {
+    PageStream(StreamOwner calls, CallStream stream) {
         super(calls.memory());
         this.calls = calls;
         this.stream = stream;
@@ -149,7 +151,7 @@ final class PageStream extends RequestMemory.Claim {
     }
 
     private void refuseForMemory() throws Http2Exception {
-        refuse("429", String.valueOf(InboundCalls.NO_ROOM.getDescription()));
+        refuse("429", String.valueOf(StreamOwner.NO_ROOM.getDescription()));
     }
 
     /** Ends the stream at once, with a text if flow control has room for it. */

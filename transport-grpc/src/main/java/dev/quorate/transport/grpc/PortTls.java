@@ -3,6 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.security.Tls;
+import dev.quorate.transport.grpc.call.ConnectionCaller;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;

@@ -5,6 +5,8 @@ import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.transport.grpc.call.CallGuard;
+import dev.quorate.transport.grpc.call.ConnectionCaller;
 import io.grpc.Attributes;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -49,8 +51,6 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     /** Time limit for the first request, unless a handshake has to come first. */
     private static final int SILENT_SECONDS_MAX = 300;
-
-    static final int METADATA_BYTES_MAX = 1 << 20;
 
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 
@@ -98,8 +98,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         builder.protocolNegotiator(this)
                 .maxConcurrentCallsPerConnection(limits.streamsMax())
                 .maxInboundMessageSize(limits.messageBytesMax())
-                .flowControlWindow(InboundCalls.STREAM_WINDOW_BYTES)
-                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .flowControlWindow(StreamOwner.STREAM_WINDOW_BYTES)
+                .maxInboundMetadataSize(ClientConnections.METADATA_BYTES_MAX)
                 .permitKeepAliveTime(0, TimeUnit.NANOSECONDS) // PingAckDelay enforces the limit
                 .permitKeepAliveWithoutCalls(true);
         InternalNettyServerBuilder.setStatsEnabled(builder, false);
@@ -233,7 +233,13 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             Attributes caller = ConnectionCaller.attributesOf(context);
             HttpRelay pages = traffic != PortTraffic.GRPC && http instanceof HttpRelay relay ? relay : null;
             InboundCalls calls = new InboundCalls(
-                    http2, connections.identified(context.channel(), true), limits, methods, caller, pages);
+                    http2,
+                    connections.identified(context.channel(), true),
+                    limits.requests(),
+                    limits.messageBytesMax(),
+                    methods,
+                    caller,
+                    pages);
             ChannelHandler reads = calls.install();
             StreamLimit.install(http2, limits.streamsMax());
             context.pipeline().addAfter(context.name(), null, grpcHandler);

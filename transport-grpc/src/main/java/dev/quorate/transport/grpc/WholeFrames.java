@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import dev.quorate.api.memory.RequestMemory;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,7 +24,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
     private static final int HEAD_BYTES = Http2CodecUtil.FRAME_HEADER_LENGTH;
 
     /** The decoder closes the connection of a header block that is a quarter longer than the limit. */
-    private static final int BLOCK_BYTES_MAX = SharedPort.METADATA_BYTES_MAX / 2 * 3;
+    private static final int BLOCK_BYTES_MAX = ClientConnections.METADATA_BYTES_MAX / 2 * 3;
 
     /** A rest up to this size counts with the connection, so a preface or a renewal in two packets needs no room. */
     private static final int OWN_BYTES = 256;
@@ -116,7 +117,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
         if (ended) {
             rest = null;
             release();
-            ClientConnections.abort(context.channel());
+            CallGuard.abort(context.channel());
         }
     }
 

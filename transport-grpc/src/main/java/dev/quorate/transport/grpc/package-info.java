@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The v3 API over gRPC, on client ports that also accept HTTP.
+ * The client ports and their connections: sockets, TLS, the frames of HTTP/2 and their memory, and the relay for HTTP.
  *
- * <p>Starting points: {@link dev.quorate.transport.grpc.GrpcApiTransport}; {@code ServiceMethods} binds the table of
- * RPCs to call handlers with names that end in {@code Call}.
- *
- * <p>Calls run on event loops and must not block. Responses come from other threads through one queue for each event
- * loop. Messages are decoded and encoded without objects of a protobuf library. Streams produce a response only when
- * the connection can send it.
- *
- * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/v3rpc}.
+ * <p>Starting point: {@link dev.quorate.transport.grpc.GrpcApiTransport}. {@code SharedPort} detects the protocol of a
+ * connection, and {@code InboundCalls} passes each of its streams to the relay or to a handler of the package
+ * {@code call}.
  */
 @NullMarked
 package dev.quorate.transport.grpc;

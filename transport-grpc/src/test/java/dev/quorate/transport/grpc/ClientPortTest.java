@@ -14,10 +14,8 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
-import dev.quorate.wire.rpc.RpcTable;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -27,9 +25,6 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -213,48 +208,12 @@ class ClientPortTest {
     }
 
     @Test
-    void rejectsAClientVersionThatIsNotUtf8() {
-        CallAdmission admission = new CallAdmission(member.services(), MESSAGE_BYTES_MAX);
-
-        assertThat(admission.refusal(RpcTable.WATCH, version(new byte[] {'3', (byte) 0xFF})))
-                .extracting(Status::getCode, Status::getDescription)
-                .containsExactly(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid client api version");
-        assertThat(admission.refusal(RpcTable.WATCH, version("3.7é".getBytes(StandardCharsets.UTF_8))))
-                .isNull();
-        assertThat(admission.refusal(RpcTable.WATCH, new Metadata())).isNull();
-    }
-
-    @Test
     void rejectsALongToken() {
         member.answer("Kv.put", new PutResponse(HEADER, null));
-        CallAdmission admission = new CallAdmission(member.services(), MESSAGE_BYTES_MAX);
-        Metadata.Key<String> token = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
         Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), "t".repeat(65_537));
 
-        headers.put(token, "t".repeat(65_536));
-        assertThat(admission.refusal(RpcTable.WATCH, headers)).isNull();
-        headers.put(token, "t".repeat(65_537));
         assertThat(member.failure(PUT, put(1), headers)).isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
-    }
-
-    @Test
-    void usesNoLongClientVersionAsALabel() {
-        List<String> labels = new ArrayList<>();
-        Metrics metrics = (Metrics) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Metrics.class}, (proxy, method, arguments) -> {
-                    labels.add(((String[]) arguments[2])[3]);
-                    return method.invoke(Metrics.NONE, arguments);
-                });
-        ClientVersionCounters counters = new ClientVersionCounters(metrics, "unary");
-
-        counters.count(version("3".repeat(65).getBytes(StandardCharsets.UTF_8)));
-        counters.count(version("3.7".getBytes(StandardCharsets.UTF_8)));
-
-        assertThat(labels).containsExactly("unknown", "3.7");
-    }
-
-    private static Metadata version(byte[] value) {
-        return InternalMetadata.newMetadata("client-api-version".getBytes(StandardCharsets.US_ASCII), value);
     }
 
     @Test

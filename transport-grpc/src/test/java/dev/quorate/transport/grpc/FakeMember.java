@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Client port on real sockets with fake services, and clients for gRPC and plain sockets. */
-final class FakeMember implements AutoCloseable, Health {
+public final class FakeMember implements AutoCloseable, Health {
     static final int REQUEST_BYTES_MAX = 4096;
 
     private final Map<String, Function<Object[], Object>> answers = new HashMap<>();
@@ -70,7 +70,7 @@ final class FakeMember implements AutoCloseable, Health {
         this.route = route;
     }
 
-    FakeMember() throws IOException {
+    public FakeMember() throws IOException {
         this(new ListenerSettings(
                 List.of("http://127.0.0.1:0"),
                 REQUEST_BYTES_MAX,
@@ -136,7 +136,7 @@ final class FakeMember implements AutoCloseable, Health {
                 }));
     }
 
-    Services services() {
+    public Services services() {
         return port(Services.class);
     }
 

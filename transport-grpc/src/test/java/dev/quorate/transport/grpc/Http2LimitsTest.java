@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.transport.grpc.FrameClient.Frame;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;

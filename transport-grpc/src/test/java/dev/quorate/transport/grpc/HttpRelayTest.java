@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.ListenerSettings;
+import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

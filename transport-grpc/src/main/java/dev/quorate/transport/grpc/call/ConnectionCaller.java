@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.security.CommonName;
@@ -11,13 +11,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caller of the requests of a connection that have no token. Kept in the attributes of the connection, so that it is
  * built once and not for each request.
  */
-final class ConnectionCaller {
+@API(status = API.Status.INTERNAL)
+public final class ConnectionCaller {
     private static final Attributes.Key<Caller> KEY = Attributes.Key.create("dev.quorate.caller");
     private static final Caller UNKNOWN = Caller.client("", "", "");
 
@@ -34,7 +36,7 @@ final class ConnectionCaller {
      *
      * @param context handler of a connection after its TLS handshake, if any
      */
-    static Attributes attributesOf(ChannelHandlerContext context) {
+    public static Attributes attributesOf(ChannelHandlerContext context) {
         Caller caller = Caller.client(
                 "",
                 certificateName(context.pipeline().get(SslHandler.class)),
@@ -43,7 +45,7 @@ final class ConnectionCaller {
     }
 
     /** Adds attributes to the event by which grpc-netty starts a connection; returns other events as they are. */
-    static Object attach(Attributes attributes, Object event) {
+    public static Object attach(Attributes attributes, Object event) {
         if (!(event instanceof ProtocolNegotiationEvent start)) {
             return event;
         }
@@ -55,7 +57,7 @@ final class ConnectionCaller {
     }
 
     /** Returns the common name in the certificate of a client; empty if it has none. */
-    static String certificateName(@Nullable SslHandler tls) {
+    public static String certificateName(@Nullable SslHandler tls) {
         if (tls == null) {
             return "";
         }

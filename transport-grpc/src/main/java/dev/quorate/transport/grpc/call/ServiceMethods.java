@@ -1,63 +1,106 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.Outboxes;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
 import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
+import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 
 /** Binds the RPCs of {@link RpcTable} to gRPC calls. */
-final class ServiceMethods {
+@API(status = API.Status.INTERNAL)
+public final class ServiceMethods {
     private final CallAdmission admission;
     private final Executor pool;
     private final CallLog log;
     private final StreamMetrics streams;
     private final Outboxes outboxes;
 
-    private ServiceMethods(
-            CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams, Outboxes outboxes) {
-        this.outboxes = outboxes;
-        this.admission = admission;
+    private ServiceMethods(Services services, ListenerSettings settings, Metrics metrics, Executor pool) {
         this.pool = pool;
-        this.log = log;
-        this.streams = streams;
+        admission = new CallAdmission(services, settings.messageBytesMax());
+        log = new CallLog(settings.monitoring());
+        streams = new StreamMetrics(metrics, settings.monitoring().clock());
+        outboxes = new Outboxes(
+                services.memory().share(MemoryBudget.Use.WATCHES),
+                CompletableFuture.delayedExecutor(Outboxes.TICK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
     /**
-     * Returns the definitions of all gRPC services of the v3 API.
+     * Returns the gRPC services of a client port, with their interceptors: the v3 API, health and reflection.
      *
-     * @param admission checks calls and returns the services for them
      * @param pool runs steps that would block an event loop for too long
-     * @param log logs slow calls
-     * @param streams measures streams
-     * @param outboxes counts the unsent responses of long-lived streams
+     * @param memory counts the memory of requests
      */
-    static List<ServerServiceDefinition> definitions(
-            CallAdmission admission, Executor pool, CallLog log, StreamMetrics streams, Outboxes outboxes) {
-        ServiceMethods methods = new ServiceMethods(admission, pool, log, streams, outboxes);
+    public static List<ServerServiceDefinition> definitions(
+            Services services,
+            ListenerSettings settings,
+            Metrics metrics,
+            Executor pool,
+            CallGuard guard,
+            ServerInterceptor memory) {
+        List<ServerServiceDefinition> definitions =
+                new ArrayList<>(new ServiceMethods(services, settings, metrics, pool).defineAll());
+        definitions.add(new HealthMethods(services.health()).bindService());
+        definitions.add(ProtoReflectionServiceV1.newInstance().bindService());
+        LeaderGuard leaders = new LeaderGuard(services.health());
+        CallCounters counters = new CallCounters(metrics, guard, settings.monitoring());
+        metrics.beforeFirstRead(() -> definitions.stream()
+                .flatMap(definition -> definition.getMethods().stream())
+                .forEach(method -> counters.prepare(method.getMethodDescriptor())));
+        return definitions.stream()
+                .map(definition -> ServerInterceptors.intercept(definition, leaders, memory, counters))
+                .toList();
+    }
+
+    /** Returns the handlers for the methods that these services lack. */
+    public static HandlerRegistry rejectingOthers(List<ServerServiceDefinition> definitions) {
+        return new UnknownMethods(definitions.stream()
+                .map(definition -> definition.getServiceDescriptor().getName())
+                .collect(Collectors.toSet()));
+    }
+
+    /** Prepares an event loop for calls. Must be called before the loop serves connections. */
+    public static void openLoop(EventExecutor loop, CallGuard guard) {
+        ReplyQueue.open(loop, guard);
+    }
+
+    private List<ServerServiceDefinition> defineAll() {
         Map<String, List<Rpc>> services = new LinkedHashMap<>();
         for (Rpc rpc : RpcTable.ALL) {
             String service = Objects.requireNonNull(io.grpc.MethodDescriptor.extractFullServiceName(rpc.name()));
             services.computeIfAbsent(service, name -> new ArrayList<>()).add(rpc);
         }
         return services.entrySet().stream()
-                .map(service -> methods.define(service.getKey(), service.getValue()))
+                .map(service -> define(service.getKey(), service.getValue()))
                 .toList();
     }
 
@@ -74,7 +117,7 @@ final class ServiceMethods {
 
     private ServerMethodDefinition<Bytes, Bytes> define(Rpc rpc) {
         MethodType type = switch (rpc.method().kind()) {
-            case UNARY -> UnaryCall.TYPE;
+            case UNARY -> ResponseFrames.UNARY_TYPE;
             case SERVER_STREAMING -> MethodType.SERVER_STREAMING;
             case BIDI_STREAMING -> MethodType.BIDI_STREAMING;
         };

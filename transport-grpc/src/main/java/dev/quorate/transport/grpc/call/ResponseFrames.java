@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -21,6 +22,7 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: gRPC, {@code doc/PROTOCOL-HTTP2.md}, Responses; RFC 7541, sections 4.2, 6.1 and 6.2.2.
  */
-final class ResponseFrames {
-    static final AsciiString CONTENT_TYPE = AsciiString.of("application/grpc");
-    static final int PREFIX_BYTES = 5;
+@API(status = API.Status.INTERNAL)
+public final class ResponseFrames {
+    /**
+     * Type under which gRPC knows a unary method. With {@code UNARY} it would hold the headers back, and insist on a
+     * message of its own; {@link PieceWriter} needs the opposite.
+     */
+    public static final MethodDescriptor.MethodType UNARY_TYPE = MethodDescriptor.MethodType.UNKNOWN;
+
+    public static final AsciiString CONTENT_TYPE = AsciiString.of("application/grpc");
+    public static final int PREFIX_BYTES = 5;
 
     /** Entry 8 of the static table, {@code :status 200}; the name of entry 31, {@code content-type}, and its value. */
     private static final byte[] HEADERS = latin1("\u0088" + "\u000f\u0010" + "\u0010application/grpc");
@@ -52,7 +61,7 @@ final class ResponseFrames {
     private boolean flushFollows;
 
     /** @param context that of the HTTP/2 handler */
-    ResponseFrames(Http2ConnectionHandler http2, ChannelHandlerContext context) {
+    public ResponseFrames(Http2ConnectionHandler http2, ChannelHandlerContext context) {
         this.http2 = http2;
         this.context = context;
         windows = http2.encoder().flowController();
@@ -68,7 +77,7 @@ final class ResponseFrames {
     }
 
     /** Returns the headers that end a stream. */
-    static Http2Headers trailers(Http2Stream stream, Status status) {
+    public static Http2Headers trailers(Http2Stream stream, Status status) {
         Metadata fields = new Metadata();
         fields.put(InternalStatus.CODE_KEY, status);
         if (status.getDescription() != null) {
@@ -83,12 +92,12 @@ final class ResponseFrames {
     }
 
     /** Called when the client has sent settings. */
-    void settingsChanged() {
+    public void settingsChanged() {
         newSettings = true;
     }
 
     /** Called before and after the connection reads. The HTTP/2 handler flushes after a read. */
-    void reading(boolean now) {
+    public void reading(boolean now) {
         flushFollows = now;
     }
 
@@ -98,7 +107,7 @@ final class ResponseFrames {
      * @param message the response; null if there is none, or it is queued already
      * @return completes when everything is written to the socket, or is discarded
      */
-    ChannelFuture end(Http2Stream stream, @Nullable Bytes message, Status status) {
+    public ChannelFuture end(Http2Stream stream, @Nullable Bytes message, Status status) {
         if (!flushFollows) {
             context.executor().execute(flush);
             flushFollows = true;

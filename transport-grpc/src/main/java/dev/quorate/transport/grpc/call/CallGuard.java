@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
@@ -7,16 +7,19 @@ import dev.quorate.log.Logs;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.io.IOException;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
 /**
  * Handles exceptions on event loops by the rule of {@link FaultHandler}: an exception closes the call or connection
  * that caused it, an {@link Error} stops the member. Netty and gRPC would only log both. Thread-safe.
  */
-record CallGuard(FaultHandler faults) {
+@API(status = API.Status.INTERNAL)
+public record CallGuard(FaultHandler faults) {
     private static final Logger LOG = Logs.of(CallGuard.class);
 
     /** Closes a call after its listener or response has thrown an exception. */
@@ -41,12 +44,18 @@ record CallGuard(FaultHandler faults) {
     }
 
     /** Closes a connection after its handler has thrown an exception. */
-    void failed(ChannelHandlerContext connection, Throwable cause) {
+    public void failed(ChannelHandlerContext connection, Throwable cause) {
         report(cause);
         if (!isCausedByTheClient(cause)) {
             LOG.atWarn().setCause(cause).log("closing client connection after an unexpected failure");
         }
         connection.close();
+    }
+
+    /** Closes a socket, but not through the HTTP/2 handler, which would wait for the calls. */
+    public static void abort(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        (first == null ? connection : first).close();
     }
 
     /** Returns whether the socket has failed, or TLS has refused its bytes. */
@@ -55,7 +64,7 @@ record CallGuard(FaultHandler faults) {
     }
 
     /** Stops the member if the cause is an {@link Error}. */
-    void report(Throwable cause) {
+    public void report(Throwable cause) {
         Throwable root = cause.getCause() instanceof Error error ? error : cause; // decoders of Netty wrap errors
         if (root instanceof Error && !isLackOfDirectMemory(root)) {
             faults.fail(root);
@@ -66,7 +75,7 @@ record CallGuard(FaultHandler faults) {
      * Returns whether an error reports a lack of direct memory. The JVM and Netty throw an {@link OutOfMemoryError}
      * then, but the member can continue: only the current response fails.
      */
-    static boolean isLackOfDirectMemory(Throwable cause) {
+    public static boolean isLackOfDirectMemory(Throwable cause) {
         return cause instanceof OutOfMemoryError
                 && FailureText.of(cause).toLowerCase(Locale.ROOT).contains("direct");
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.wire.rpc.ReaderTimeout;
@@ -12,18 +12,40 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP/2 stream of a call or a page, for what gRPC does not offer: writing a part of a message, and discarding
  * unsent messages. Confined to the event loop of the connection.
  */
-record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
-    /** Returns the stream of the call that is being started. */
+@API(status = API.Status.INTERNAL)
+public record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
+    /** gRPC starts a call while it reads its headers, because it has no executor. */
+    private static final FastThreadLocal<@Nullable Source> STARTING = new FastThreadLocal<>();
+
+    /** A call as its connection knows it. */
+    public interface Source {
+        CallStream stream();
+    }
+
+    /** Called by a connection before it starts the handler of a call, and with null afterwards. */
+    public static void setStarting(@Nullable Source call) {
+        STARTING.set(call);
+    }
+
+    /** Returns the call that is starting on this thread; null if its connection does not report it. */
+    public static @Nullable Source starting() {
+        return STARTING.get();
+    }
+
+    /** Returns the stream of the call that is starting. */
     static CallStream ofStarting() {
-        return Objects.requireNonNull(InboundCalls.starting()).stream();
+        return Objects.requireNonNull(STARTING.get()).stream();
     }
 
     /** Returns a timeout that resets this stream. */
@@ -42,7 +64,7 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
         return write(data, false);
     }
 
-    ChannelFuture write(ByteBuf data, boolean endOfStream) {
+    public ChannelFuture write(ByteBuf data, boolean endOfStream) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
         if (context == null || http2.connection().stream(id) == null) {
             data.release();
@@ -51,39 +73,39 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
         return http2.encoder().writeData(context, id, data, 0, endOfStream, context.newPromise());
     }
 
-    void write(Http2Headers headers) {
+    public void write(Http2Headers headers) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
         if (context != null && http2.connection().stream(id) != null) {
             http2.encoder().writeHeaders(context, id, headers, 0, false, context.newPromise());
         }
     }
 
-    boolean hasSentHeaders() {
+    public boolean hasSentHeaders() {
         Http2Stream stream = http2.connection().stream(id);
         return stream == null || stream.isHeadersSent();
     }
 
-    boolean hasSentAll() {
+    public boolean hasSentAll() {
         Http2Stream stream = http2.connection().stream(id);
         return stream == null || !stream.state().localSideOpen();
     }
 
     /** Returns bytes of the request to the flow-control window of the client. */
-    void consume(int bytes) throws Http2Exception {
+    public void consume(int bytes) throws Http2Exception {
         http2.decoder().flowController().consumeBytes(http2.connection().stream(id), bytes);
     }
 
     /** Ends the stream of a client that does not read, or its connection if only that frees the memory. */
-    void drop() {
+    public void drop() {
         if (waitsForSocket()) {
-            ClientConnections.abort(channel);
+            CallGuard.abort(channel);
             return;
         }
         ChannelFuture sent = reset(Http2Error.REFUSED_STREAM);
         if (!sent.isDone()) { // frames in the buffer of the socket keep their whole response in memory
             Runnable check = () -> {
                 if (!sent.isDone()) {
-                    ClientConnections.abort(channel);
+                    CallGuard.abort(channel);
                 }
             };
             channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
@@ -96,7 +118,7 @@ record CallStream(Channel channel, Http2ConnectionHandler http2, int id) {
      *
      * @return completes when the reset is written to the socket
      */
-    ChannelFuture reset(Http2Error error) {
+    public ChannelFuture reset(Http2Error error) {
         ChannelHandlerContext context = channel.pipeline().context(http2);
         Http2Stream stream = http2.connection().stream(id);
         if (context == null || stream == null) {

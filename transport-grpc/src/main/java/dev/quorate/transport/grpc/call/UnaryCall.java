@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
@@ -14,7 +14,6 @@ import dev.quorate.wire.rpc.OutgoingResponse;
 import dev.quorate.wire.rpc.ReaderTimeout;
 import dev.quorate.wire.rpc.UnaryRpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
@@ -31,12 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         implements BiConsumer<@Nullable A, @Nullable Throwable>, ReplyQueue.Reply {
-    /**
-     * Type under which gRPC knows a unary method. With {@code UNARY} it would hold the headers back, and insist on a
-     * message of its own; {@link PieceWriter} needs the opposite.
-     */
-    static final MethodDescriptor.MethodType TYPE = MethodDescriptor.MethodType.UNKNOWN;
-
     /** A longer transaction may have so many operations that decoding and checking it would block an event loop. */
     private static final int TXN_BYTES_ON_LOOP_MAX = 64 << 10;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import io.grpc.ServerCall;
 import io.netty.util.concurrent.EventExecutor;

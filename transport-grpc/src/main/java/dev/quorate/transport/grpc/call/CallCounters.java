@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.grpc;
+package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
@@ -189,7 +189,7 @@ final class CallCounters implements ServerInterceptor {
 
     private static boolean isUnary(ServerCall<?, ?> call) {
         MethodDescriptor.MethodType type = call.getMethodDescriptor().getType();
-        return type == UnaryCall.TYPE || type == MethodDescriptor.MethodType.UNARY;
+        return type == ResponseFrames.UNARY_TYPE || type == MethodDescriptor.MethodType.UNARY;
     }
 
     private RpcCounters countersOf(MethodDescriptor<?, ?> method) {
