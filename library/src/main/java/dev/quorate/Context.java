@@ -4,11 +4,11 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.namespace.Namespace;
 import dev.quorate.recipe.Scheduler;
+import dev.quorate.recipe.Transients;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Environment of the calls and recipes of one {@link Quorate}. Each namespace has its own. Thread-safe. */
 final class Context {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private final Client client;
     private final Namespace namespace;
     private final Services services;
@@ -188,8 +186,8 @@ final class Context {
                 throw failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), write);
             } catch (ExecutionException | CancellationException e) {
                 Throwable cause = causeOf(e);
-                boolean late = deadline - scheduler().nanos() <= PAUSE_NANOS;
-                if (remote || late || isClosed() || !isRepeatable(cause, write)) {
+                boolean late = deadline - scheduler().nanos() <= Transients.CALL_PAUSE_NANOS;
+                if (remote || late || isClosed() || !Transients.ofBlockingCall(cause, write)) {
                     throw failure(cause, write, client.store.outage().get());
                 }
             }
@@ -198,17 +196,9 @@ final class Context {
         }
     }
 
-    private static boolean isRepeatable(Throwable cause, boolean write) {
-        if (!(cause instanceof EtcdException failure) || failure.is(EtcdError.STOPPED)) {
-            return false;
-        }
-        boolean passing = failure.code() == StatusCode.UNAVAILABLE || failure.is(EtcdError.PROPOSAL_DROPPED);
-        return passing && !(write && failure.isOutcomeUnknown());
-    }
-
     private void pause() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        var unused = scheduler().schedule(() -> over.complete(true), PAUSE_NANOS);
+        var unused = scheduler().schedule(() -> over.complete(true), Transients.CALL_PAUSE_NANOS);
         try {
             await(over);
         } catch (InterruptedException e) {

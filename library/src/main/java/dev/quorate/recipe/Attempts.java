@@ -11,9 +11,6 @@ import java.util.function.Supplier;
 
 /** Calls and pauses that are canceled together. Repeats calls whose failure may pass. Thread-safe. */
 final class Attempts {
-    private static final long FIRST_PAUSE_NANOS = 50_000_000;
-    private static final int MAX_DOUBLINGS = 5;
-
     private final Scheduler scheduler;
     private final boolean embedded;
     private final List<Future<?>> pending = new ArrayList<>(); // guarded by this, like the next field
@@ -27,23 +24,6 @@ final class Attempts {
     /** Returns whether a failure says that the only member which can be asked has stopped. */
     boolean isFinalStop(Throwable failure) {
         return embedded && EtcdException.causeOf(failure) instanceof EtcdException known && known.is(EtcdError.STOPPED);
-    }
-
-    /** Returns whether a call that has failed in this way may succeed later, without the help of an operator. */
-    private boolean mayPass(Throwable failure) {
-        if (!(EtcdException.causeOf(failure) instanceof EtcdException known) || isFinalStop(known)) {
-            return false;
-        }
-        return switch (known.code()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED, ABORTED, INTERNAL, UNKNOWN -> true;
-            // also the code of a full store and of a message that is too large
-            case RESOURCE_EXHAUSTED ->
-                EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(known.getMessage());
-            default ->
-                known.is(EtcdError.COMPACTED) // each attempt reads the current revision
-                        || known.is(EtcdError.NOT_LEADER)
-                        || known.is(EtcdError.AUTH_OLD_REVISION);
-        };
     }
 
     /** Makes a call until it succeeds or fails permanently. It must be safe to apply the call twice. */
@@ -62,7 +42,7 @@ final class Attempts {
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
-                    } else if (mayPass(failure)) {
+                    } else if (!isFinalStop(failure) && Transients.ofRecipe(failure)) {
                         var unusedToo = pause(failures).thenRun(() -> attempt(call, result, failures + 1));
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));
@@ -70,11 +50,10 @@ final class Attempts {
                 });
     }
 
-    /** Completes after 50 ms, doubled for each earlier failure, up to 1.6 s. */
+    /** Completes after a pause that grows with the number of earlier failures. */
     CompletableFuture<Void> pause(int failures) {
         CompletableFuture<Void> over = track(new CompletableFuture<>());
-        Future<?> timer =
-                scheduler.schedule(() -> over.complete(null), FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS));
+        Future<?> timer = scheduler.schedule(() -> over.complete(null), Transients.recipePauseNanos(failures));
         var unused = over.whenComplete((done, failure) -> timer.cancel(false));
         return over;
     }

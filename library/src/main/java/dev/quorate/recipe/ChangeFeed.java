@@ -160,7 +160,7 @@ public final class ChangeFeed implements AutoCloseable {
         }
         later(
                 this::requestProgress,
-                nextRevision <= wantedRevision ? Transients.delayNanos(progressRequests++) : IDLE_PROGRESS_NANOS);
+                nextRevision <= wantedRevision ? Transients.watchPauseNanos(progressRequests++) : IDLE_PROGRESS_NANOS);
     }
 
     private void onCanceled(WatchResponse response) {
@@ -170,9 +170,9 @@ public final class ChangeFeed implements AutoCloseable {
         }
         EtcdException failure = Transients.ofCancelReason(response.cancelReason());
         // Another member may follow one that stops. If there is none, the next creation is refused.
-        if (Transients.includes(failure) || (created && failure.is(EtcdError.STOPPED))) {
+        if (Transients.ofWatch(failure) || (created && failure.is(EtcdError.STOPPED))) {
             closeStream();
-            later(this::open, Transients.delayNanos(failures++));
+            later(this::open, Transients.watchPauseNanos(failures++));
         } else {
             end(failure);
         }

@@ -175,7 +175,7 @@ public final class LocalView implements AutoCloseable {
         if (failure instanceof EtcdException known
                 && (known.is(EtcdError.COMPACTED) || known.is(EtcdError.FUTURE_REV))) {
             later(this::list);
-        } else if (Transients.includes(failure)) {
+        } else if (Transients.ofWatch(failure)) {
             listing.limit = Math.min(listing.limit, PageSizes.FIRST_KEYS); // the page may have been too large
             later(() -> read(listing));
         } else {
@@ -184,7 +184,7 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void later(Runnable step) {
-        pending = scheduler.schedule(() -> steps.execute(step), Transients.delayNanos(failures++));
+        pending = scheduler.schedule(() -> steps.execute(step), Transients.watchPauseNanos(failures++));
     }
 
     private void onPage(Listing listing, RangeResponse page) {

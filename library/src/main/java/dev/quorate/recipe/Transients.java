@@ -4,22 +4,71 @@ package dev.quorate.recipe;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import org.apiguardian.api.API;
 
-/** Failures of a read or a watcher that a later attempt may not meet. */
-final class Transients {
-    private static final long FIRST_DELAY_NANOS = 20_000_000;
+/**
+ * The failures after which the library tries again, and its pauses. All three kinds of work repeat {@code UNAVAILABLE}.
+ * They differ in the rest:
+ *
+ * <ul>
+ *   <li>A blocking call to an embedded member has a caller that waits. It adds only a dropped proposal, and repeats no
+ *       write that may have been applied. The calls to a remote cluster are repeated by its client instead.
+ *   <li>A watch or view only reads. It adds a timeout, too many requests, and an old revision of the permissions.
+ *   <li>A lock, election or registration must not leave its key behind, and its calls may be applied twice. It adds the
+ *       failures of a watch, a compacted revision, a member that is not the leader, and the codes that name no cause:
+ *       {@code CANCELED}, {@code ABORTED}, {@code INTERNAL} and {@code UNKNOWN}.
+ * </ul>
+ *
+ * <p>A stopped member or closed client ends the first two. The third ends only if the member is embedded, which
+ * {@code Attempts} decides.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Transients {
+    /** Pause of a blocking call. It does not grow, because the call has a deadline. */
+    public static final long CALL_PAUSE_NANOS = 20_000_000;
+
+    private static final long WATCH_PAUSE_NANOS = 20_000_000;
+    private static final long RECIPE_PAUSE_NANOS = 50_000_000;
     private static final int DOUBLINGS_MAX = 5;
 
     private Transients() {}
 
-    /** Returns whether a failure is transient. A stopped member and a closed client are final. */
-    static boolean includes(Throwable failure) {
+    /** Returns whether a blocking call to an embedded member is repeated. */
+    public static boolean ofBlockingCall(Throwable failure, boolean write) {
+        return failure instanceof EtcdException known
+                && !known.is(EtcdError.STOPPED)
+                && (known.code() == StatusCode.UNAVAILABLE || known.is(EtcdError.PROPOSAL_DROPPED))
+                && !(write && known.isOutcomeUnknown());
+    }
+
+    /** Returns whether a watch or view continues. */
+    static boolean ofWatch(Throwable failure) {
         return failure instanceof EtcdException known
                 && !known.is(EtcdError.STOPPED)
                 && (known.code() == StatusCode.UNAVAILABLE
                         || known.code() == StatusCode.DEADLINE_EXCEEDED
-                        || EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(known.getMessage())
+                        || isTooManyRequests(known)
                         || known.is(EtcdError.AUTH_OLD_REVISION));
+    }
+
+    /** Returns whether a call of a lock, election or registration is repeated. */
+    static boolean ofRecipe(Throwable failure) {
+        if (!(EtcdException.causeOf(failure) instanceof EtcdException known)) {
+            return false;
+        }
+        return switch (known.code()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELED, ABORTED, INTERNAL, UNKNOWN -> true;
+            // also the code of a full store and of a message that is too large
+            case RESOURCE_EXHAUSTED -> isTooManyRequests(known);
+            default ->
+                known.is(EtcdError.COMPACTED) // each attempt reads the current revision
+                        || known.is(EtcdError.NOT_LEADER)
+                        || known.is(EtcdError.AUTH_OLD_REVISION);
+        };
+    }
+
+    private static boolean isTooManyRequests(EtcdException failure) {
+        return EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(failure.getMessage());
     }
 
     /** Returns the failure that the reason of a canceled watcher names, with or without the prefix of grpc-go. */
@@ -38,8 +87,13 @@ final class Transients {
                         reason);
     }
 
-    /** Returns the delay after a number of earlier attempts: 20 ms, doubling up to 640 ms. */
-    static long delayNanos(int attempts) {
-        return FIRST_DELAY_NANOS << Math.min(attempts, DOUBLINGS_MAX);
+    /** Returns the pause of a watch or view after a number of earlier attempts: 20 ms, doubling up to 640 ms. */
+    static long watchPauseNanos(int attempts) {
+        return WATCH_PAUSE_NANOS << Math.min(attempts, DOUBLINGS_MAX);
+    }
+
+    /** Returns the pause of a lock, election or registration: 50 ms, doubling up to 1.6 s. */
+    static long recipePauseNanos(int attempts) {
+        return RECIPE_PAUSE_NANOS << Math.min(attempts, DOUBLINGS_MAX);
     }
 }

@@ -37,7 +37,7 @@ public final class Access implements KeyMemory.Permissions {
         unrestricted = caller.trusted() && caller.user().isEmpty();
     }
 
-    void auditDeniedWatch(KeyRange range, Throwable failure) {
+    public void auditDeniedWatch(KeyRange range, Throwable failure) {
         AuditLog audit = control.audit();
         if (audit != null) {
             audit.addDeniedWatch(caller, control::userOf, range, failure);
@@ -54,7 +54,7 @@ public final class Access implements KeyMemory.Permissions {
     }
 
     /** Returns the network address of the caller; empty if it has none. */
-    String address() {
+    public String address() {
         return caller.address();
     }
 

@@ -63,7 +63,7 @@ public final class Logins {
      * @param password plain password
      * @return the token. Fails with {@code AUTH_NOT_ENABLED}, {@code AUTH_FAILED} or {@code NO_PASSWORD_USER}
      */
-    CompletableFuture<AuthenticateResponse> logIn(String address, Bytes name, Bytes password) {
+    public CompletableFuture<AuthenticateResponse> logIn(String address, Bytes name, Bytes password) {
         // A pending login retains the password. The extra byte keeps a long one different from all that can be set.
         int length = Math.min(password.length(), PasswordHasher.PASSWORD_BYTES_MAX + 1);
         Bytes kept = Bytes.copyOf(password.toArray(), 0, length);

@@ -48,7 +48,7 @@ public final class PasswordChecks {
      * @param user name of the user
      * @param password plain password
      */
-    CompletableFuture<Bytes> hash(String address, Bytes user, Bytes password) {
+    public CompletableFuture<Bytes> hash(String address, Bytes user, Bytes password) {
         PasswordPool present = pool;
         return present == null ? missing() : present.hash(hostOf(address), user, password);
     }

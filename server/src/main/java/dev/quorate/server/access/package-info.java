@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Callers and their permissions: logins, tokens, the checks before a request is served, and the service for users and
- * roles.
+ * Callers and their permissions: logins, tokens, and the checks before a request is served.
  *
  * <p>Starting point: {@link dev.quorate.server.access.Access}. The rules themselves are in {@code dev.quorate.auth}.
  */

@@ -27,7 +27,7 @@ final class MemberMetrics {
     MemberMetrics(MemberState state, Replication replication, MemberSettings settings, BooleanSupplier installing) {
         this.state = state;
         this.replication = replication;
-        this.quota = state.support().quota();
+        this.quota = state.quota();
         this.settings = settings;
         this.installing = installing;
     }
@@ -60,7 +60,7 @@ final class MemberMetrics {
         metrics.gauge(
                 "etcd_mvcc_db_open_read_transactions",
                 "The number of currently open read transactions",
-                state.support().openSnapshots()::get);
+                state.openSnapshots()::get);
     }
 
     private void registerAlarm(Metrics metrics, AlarmMember alarm) {

@@ -2,7 +2,9 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.alarm.AlarmStore;
+import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
@@ -21,6 +23,8 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.LeaseRecord;
 import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.replication.RequestTimes;
+import dev.quorate.server.replication.SlowRequests;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.MemberSettings;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -37,16 +42,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param engine the storage engine that persists it
  * @param store keys and their history
- * @param support quota, compaction and statistics of keys
+ * @param quota limits the size of storage
+ * @param keyMemory limits the key index and the leases
+ * @param compactor removes the rows of compacted revisions
+ * @param counts counts operations on keys
+ * @param times measures requests
+ * @param openSnapshots number of views of storage that snapshots for clients and followers keep open
+ * @param savedIndex the copy of the key index for the next start; null if the member keeps none
  * @param lessor leases
  * @param membership members and versions
  * @param auth users and roles
  */
+// More than seven components: each service and applier takes the few that it needs.
 @API(status = API.Status.INTERNAL)
 public record MemberState(
         StorageEngine engine,
         MvccStore store,
-        KeyStoreSupport support,
+        Quota quota,
+        KeyMemory keyMemory,
+        Compactor compactor,
+        OperationCounts counts,
+        RequestTimes times,
+        AtomicInteger openSnapshots,
+        @Nullable SavedIndex savedIndex,
         Lessor lessor,
         Membership membership,
         AlarmStore alarms,
@@ -71,28 +89,52 @@ public record MemberState(
         lessor.restore(storedLeases(engine));
         SavedIndex saved = indexFile == null ? null : new SavedIndex(engine, lessor, indexFile);
         MvccStore store = saved == null ? MvccStore.open(engine, lessor) : saved.store();
+        MemoryBudget budget = environment.memory();
+        boolean onHeap = settings.config().storage().engine().equals("memory");
+        long quotaBytes = onHeap && settings.quotaBytes() == 0
+                ? Math.min(Quota.DEFAULT_BYTES, KeyMemory.rowBytesMax(budget.share(MemoryBudget.Use.KEYS)))
+                : settings.quotaBytes();
         return new MemberState(
                 engine,
                 store,
-                KeyStoreSupport.of(engine, store, saved, lessor, settings, environment),
+                new Quota(quotaBytes, engine::sizeOnDisk),
+                new KeyMemory(store, lessor, onHeap ? engine::sizeOnDisk : () -> 0, quotaBytes >= 0, budget),
+                new Compactor(
+                        store.writer(),
+                        environment.timer(),
+                        environment.pools().compaction(),
+                        settings.config().service().compaction(),
+                        deferredHashBytesMax(settings, budget),
+                        new CompactionTimes(environment.clock(), environment.metrics())),
+                new OperationCounts(environment.metrics()),
+                new RequestTimes(
+                        environment.clock(),
+                        environment.metrics(),
+                        new SlowRequests(
+                                settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
+                new AtomicInteger(),
+                saved,
                 lessor,
                 restoreMembership(engine),
                 new AlarmStore(storedAlarms(engine)),
                 restoreAuth(engine, settings.auth()));
     }
 
+    /** No hash is deferred if the check of compactions will request each. */
+    private static long deferredHashBytesMax(MemberSettings settings, MemoryBudget budget) {
+        return settings.config().maintenance().corruption().compactionInterval().isZero()
+                ? budget.share(MemoryBudget.Use.KEYS).limitBytes() / 10
+                : 0;
+    }
+
     /** Returns the chain that a command passes: alarms and quota, permissions, metrics, and then this state. */
     public CommandStage commandChain(
             Headers headers, Environment environment, Supplier<CompletableFuture<?>> activateNoSpace) {
         CommandStage changes = new StateApplier(this, headers, environment.clock());
-        CommandStage counted = new CountingApplier(
-                changes,
-                support.counts(),
-                environment.clock(),
-                environment.metrics(),
-                support.times().slow());
+        CommandStage counted =
+                new CountingApplier(changes, counts, environment.clock(), environment.metrics(), times.slow());
         CommandStage permitted = new AuthApplier(counted, auth, new RequestRules(lessor));
-        return new PolicyApplier(permitted, alarms, support.quota(), activateNoSpace);
+        return new PolicyApplier(permitted, alarms, quota, activateNoSpace);
     }
 
     /** Reloads everything except keys from storage, after a snapshot was installed. */

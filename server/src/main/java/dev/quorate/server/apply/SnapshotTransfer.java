@@ -82,7 +82,7 @@ public final class SnapshotTransfer {
         StorageSnapshot rows = state.engine().snapshot();
         try {
             Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
-            AtomicInteger open = state.support().openSnapshots();
+            AtomicInteger open = state.openSnapshots();
             open.incrementAndGet();
             return new StateSnapshot(snapshot, new OutgoingSnapshot(rows, known, open::decrementAndGet));
         } catch (RuntimeException e) {

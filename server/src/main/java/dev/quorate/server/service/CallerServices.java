@@ -15,8 +15,6 @@ import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.recipe.Recipes;
 import dev.quorate.server.access.Access;
-import dev.quorate.server.access.CallerMaintenance;
-import dev.quorate.server.access.CallerWatches;
 
 /** The services of a member with the permissions of one caller. Thread-safe. */
 final class CallerServices implements Services {

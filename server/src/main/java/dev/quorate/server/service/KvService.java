@@ -88,11 +88,11 @@ public final class KvService implements Kv {
         this.replication = replication;
         this.reads = replication.reads();
         this.headers = headers;
-        this.compactor = state.support().compactor();
+        this.compactor = state.compactor();
         this.quota = quota;
-        this.keyMemory = state.support().memory();
-        this.counts = state.support().counts();
-        this.times = state.support().times();
+        this.keyMemory = state.keyMemory();
+        this.counts = state.counts();
+        this.times = state.times();
         this.checks = new TxnChecks(settings.config().service().txnOpsMax());
         this.streamChunkBytes = settings.requestBytesMax();
         this.reservations = new ResponseReservations(store, reads);

@@ -78,8 +78,8 @@ public final class MaintenanceService implements Maintenance {
         this.proposals = replication.proposals();
         this.consensus = replication.consensus();
         this.headers = headers;
-        this.quota = state.support().quota();
-        this.keyMemory = state.support().memory();
+        this.quota = state.quota();
+        this.keyMemory = state.keyMemory();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
         this.transfers = transfers;

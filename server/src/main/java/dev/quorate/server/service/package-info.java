@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The services for keys, leases, members, maintenance and health, their periodic tasks, and the calls from other
- * members.
+ * The services for keys, watches, leases, users, members, maintenance and health, their periodic tasks, and the calls
+ * from other members.
  *
  * <p>Starting point: {@link dev.quorate.server.service.ServiceSet}. A write passes {@code KvService}, {@code Proposals}
  * and {@code Applier}, in this order.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.access;
+package dev.quorate.server.service;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -9,10 +9,10 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.server.access.Access;
 import dev.quorate.watch.HubStream;
 import dev.quorate.watch.WatchHub;
 import java.util.concurrent.CompletableFuture;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/v3rpc/watch.go}.
  */
-@API(status = API.Status.INTERNAL)
-public record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implements Watches {
+record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implements Watches {
     @Override
     public WatchStream open(Runnable onAvailable) {
         return new CheckedStream(hub.open(onAvailable), access, faults);

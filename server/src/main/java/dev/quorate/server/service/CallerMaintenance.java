@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.access;
+package dev.quorate.server.service;
 
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.SnapshotStream;
@@ -11,16 +11,15 @@ import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.server.access.Access;
 import java.util.concurrent.CompletableFuture;
-import org.apiguardian.api.API;
 
 /**
  * Maintenance service with the permissions of a caller. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/v3rpc/maintenance.go}.
  */
-@API(status = API.Status.INTERNAL)
-public record CallerMaintenance(Maintenance maintenance, Access access) implements Maintenance {
+record CallerMaintenance(Maintenance maintenance, Access access) implements Maintenance {
     @Override
     public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
         return request.action() == AlarmAction.GET

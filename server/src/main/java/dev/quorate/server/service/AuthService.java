@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.access;
+package dev.quorate.server.service;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
@@ -25,6 +25,9 @@ import dev.quorate.schema.AuthCommand;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.RoleRecord;
 import dev.quorate.schema.UserRecord;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.Logins;
+import dev.quorate.server.access.PasswordChecks;
 import dev.quorate.server.replication.LinearizableReads;
 import java.util.Base64;
 import java.util.Collection;
@@ -57,7 +60,7 @@ public final class AuthService implements Auth {
     private final Access access;
 
     /** @param header returns a header with the current revision */
-    public AuthService(
+    AuthService(
             AuthStore auth,
             LinearizableReads reads,
             PasswordChecks passwords,
