@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token token of a caller; null for the client's own
  * @param limitNanos time limit of a call, {@link #NO_LIMIT} or {@link #DEFAULT_LIMIT}
- * @param memory account of the responses
+ * @param memory reservation of the responses
  * @param awaitsLeader whether calls wait while no endpoint has a leader
  */
 record Calls(Session session, @Nullable String token, long limitNanos, ResponseMemory memory, boolean awaitsLeader) {
@@ -37,8 +37,8 @@ record Calls(Session session, @Nullable String token, long limitNanos, ResponseM
         return new Calls(session, token, nanos, memory, awaitsLeader);
     }
 
-    Calls within(ResponseMemory account) {
-        return new Calls(session, token, limitNanos, account, awaitsLeader);
+    Calls within(ResponseMemory reservation) {
+        return new Calls(session, token, limitNanos, reservation, awaitsLeader);
     }
 
     Calls failingWithoutLeader() {

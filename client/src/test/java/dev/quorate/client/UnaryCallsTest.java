@@ -279,11 +279,11 @@ class UnaryCallsTest {
         assertThat(cluster.failure(own.as(Caller.client("", "", "")).kv().put(PUT), 10)
                         .is(EtcdError.USER_EMPTY))
                 .isTrue();
-        ResponseMemory account = new ResponseMemory(new MemoryShare(1));
+        ResponseMemory reservation = new ResponseMemory(new MemoryShare(1));
         cluster.failure(
-                own.as(Caller.client("other", "", "")).kv().within(account).put(PUT), 10);
+                own.as(Caller.client("other", "", "")).kv().within(reservation).put(PUT), 10);
         assertThat(cluster.a.last().token()).isEqualTo("other");
-        assertThat(cluster.a.last().options.memory()).isSameAs(account);
+        assertThat(cluster.a.last().options.memory()).isSameAs(reservation);
         assertThat(cluster.logins).isEqualTo(1);
         assertThatThrownBy(() -> own.as(Caller.embedded("guest"))).isInstanceOf(IllegalArgumentException.class);
     }

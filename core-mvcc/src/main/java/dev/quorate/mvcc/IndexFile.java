@@ -6,32 +6,32 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import org.apiguardian.api.API;
 
-/** The place of a {@link SavedIndex}. Used by one thread at a time; may block on the disk. */
+/** The file that holds a {@link SavedIndex}. Used by one thread at a time; may block on the disk. */
 @API(status = API.Status.INTERNAL)
 public interface IndexFile {
-    /** Returns a random number, which distinguishes one content from all others on any machine. */
+    /** Returns a random number, which distinguishes one saved index from all others on any machine. */
     long newId();
 
-    /** Returns the length of the content; 0 if there is none. */
+    /** Returns the length of the file; 0 if it does not exist. */
     long length() throws IOException;
 
-    /** Opens the content. The caller closes the stream. */
+    /** Opens the file. The caller closes the stream. */
     InputStream open() throws IOException;
 
     /**
-     * Replaces the content atomically.
+     * Replaces the file atomically.
      *
-     * @param expectedBytes approximate length of the new content
+     * @param expectedBytes approximate length of the new file
      */
     void replace(long expectedBytes, Content content) throws IOException;
 
-    /** Deletes the content, if there is one. */
+    /** Deletes the file, if it exists. */
     void delete() throws IOException;
 
-    /** A new content. */
+    /** The bytes of a new file. */
     @FunctionalInterface
     interface Content {
-        /** Writes it, in large pieces. */
+        /** Writes them, in large pieces. */
         void writeTo(OutputStream out) throws IOException;
     }
 }

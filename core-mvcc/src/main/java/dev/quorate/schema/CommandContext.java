@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param header request id and user of the proposal
  * @param index index of the log entry
  * @param batch receives the changed rows, except those of keys, which the MVCC writer adds itself
- * @param response account of the response; dropped if another member has proposed the command
+ * @param response reservation of the response; dropped if another member has proposed the command
  */
 @API(status = API.Status.INTERNAL)
 public record CommandContext(CommandHeader header, long index, WriteBatch batch, ResponseMemory response) {}

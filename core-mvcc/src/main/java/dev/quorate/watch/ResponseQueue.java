@@ -3,7 +3,7 @@ package dev.quorate.watch;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pending responses of a stream, bounded in bytes. Thread-safe. Lock order: the lock of the hub before this one.
  *
- * <p>A batch that is added for several watchers of the stream in a row counts once. In the {@link QueueRoom}, a batch
+ * <p>A batch that is added for several watchers of the stream in a row counts once. In the {@link WatchMemory}, a batch
  * counts once for all streams.
  *
  * <p><b>Joining.</b> While the consumer is behind, a batch joins the last pending response of its watcher, which then
@@ -40,7 +40,7 @@ final class ResponseQueue {
 
     private final WatchSettings settings;
     private final long joinedBytesMax;
-    private final QueueRoom room;
+    private final WatchMemory watchMemory;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private final Pace pace = new Pace();
     private long bytes;
@@ -134,10 +134,10 @@ final class ResponseQueue {
         }
     }
 
-    ResponseQueue(WatchSettings settings, QueueRoom room) {
+    ResponseQueue(WatchSettings settings, WatchMemory watchMemory) {
         this.settings = settings;
         this.joinedBytesMax = Math.min(JOINED_BYTES_MAX, settings.fragmentBytes() - Fragments.FRAME_BYTES_MAX);
-        this.room = room;
+        this.watchMemory = watchMemory;
     }
 
     /** Returns whether there is room for a response without events. If not, {@link #take} reports when there is. */
@@ -150,7 +150,7 @@ final class ResponseQueue {
         boolean repeated = batch != null && isLast(batch);
         long own = repeated ? bytes - Objects.requireNonNull(batch).bytes() : bytes;
         long added = RESPONSE_BYTES + (batch == null || repeated ? 0 : batch.bytes());
-        if (closed || (own < settings.queueBytesMax() && room.mayGrow(own, added))) {
+        if (closed || (own < settings.queueBytesMax() && watchMemory.mayGrow(own, added))) {
             return true;
         }
         // Half empty, so that a watcher does not resume for a single response.
@@ -223,7 +223,7 @@ final class ResponseQueue {
             part.responses++;
             entry.add(part);
         }
-        room.take(taken);
+        watchMemory.take(taken);
     }
 
     /** Returns how long the consumer should wait, so that more batches join the pending responses. */
@@ -265,7 +265,7 @@ final class ResponseQueue {
                 lastPart = part.equals(lastPart) ? null : lastPart;
             }
         }
-        room.release(released);
+        watchMemory.release(released);
         // The watcher still refers to the entry, and must not keep the events in memory.
         entry.parts = List.of();
         entry.response = null;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
@@ -22,13 +22,17 @@ final class ResponseSender {
     private final LongFunction<ResponseHeader> headers;
     private final long fragmentBytes;
     private final WatchMetrics metrics;
-    private final QueueRoom room;
+    private final WatchMemory watchMemory;
 
     /** Streams with a callback that is due when the lock is released. */
     private List<HubStream> available = List.of();
 
-    ResponseSender(LongFunction<ResponseHeader> headers, WatchSettings settings, WatchMetrics metrics, QueueRoom room) {
-        this.room = room;
+    ResponseSender(
+            LongFunction<ResponseHeader> headers,
+            WatchSettings settings,
+            WatchMetrics metrics,
+            WatchMemory watchMemory) {
+        this.watchMemory = watchMemory;
         this.headers = headers;
         this.fragmentBytes = settings.fragmentBytes();
         this.metrics = metrics;
@@ -53,7 +57,7 @@ final class ResponseSender {
         if (!stream.queue.hasRoom(batch)) {
             return Outcome.QUEUE_FULL;
         }
-        if (batch.holders().get() == 0 && !room.admits(batch.bytes(), stream.live)) {
+        if (batch.holders().get() == 0 && !watchMemory.admits(batch.bytes(), stream.live)) {
             return Outcome.NO_MEMORY;
         }
         if (watcher.fragment && Fragments.FRAME_BYTES_MAX + batch.bytes() >= fragmentBytes) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Checks when the queue is full, and when it wakes up its consumer and its producer. */
 class ResponseQueueTest {
     private final ResponseQueue queue = new ResponseQueue(
-            new WatchSettings(1000, 1 << 20, 1000, 16, 50, 5_000, 1000), new QueueRoom(new MemoryBudget(1 << 30)));
+            new WatchSettings(1000, 1 << 20, 1000, 16, 50, 5_000, 1000), new WatchMemory(new MemoryBudget(1 << 30)));
 
     private static Batch events(int bytes) {
         return new Batch(Events.ofEncoded(List.of(Bytes.wrap(new byte[bytes]))), bytes, 2, 1);

@@ -91,7 +91,7 @@ final class KeyQueue {
     /** Waits until a key is deleted. Fails if the watch ends, or as {@link #awaitTurn} does. */
     CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        Subscription.open(
+        SingleWatch.open(
                 watches,
                 WatchCreateRequest.of(KeyRange.single(key)).from(fromRevision),
                 response -> onResponse(response, gone),

@@ -30,7 +30,7 @@ final class LeaderObservation {
     private final Bytes name;
     private final Observer observer;
     private final FaultHandler faults;
-    private @Nullable Subscription watching;
+    private @Nullable SingleWatch watching;
     private boolean ended;
 
     LeaderObservation(Kv kv, Watches watches, Bytes name, Observer observer, FaultHandler faults) {
@@ -103,7 +103,7 @@ final class LeaderObservation {
     }
 
     private void watch(WatchCreateRequest request, Consumer<WatchResponse> consumer) {
-        Subscription.open(
+        SingleWatch.open(
                 watches,
                 request,
                 response -> {
@@ -116,8 +116,8 @@ final class LeaderObservation {
                 this::replaceWatch);
     }
 
-    private void replaceWatch(Subscription next) {
-        Subscription before;
+    private void replaceWatch(SingleWatch next) {
+        SingleWatch before;
         boolean late;
         synchronized (this) {
             before = watching;
@@ -133,7 +133,7 @@ final class LeaderObservation {
     }
 
     private void stopWatching() {
-        Subscription before;
+        SingleWatch before;
         synchronized (this) {
             before = watching;
             watching = null;

@@ -181,7 +181,7 @@ public final class Migration {
      */
     public boolean isUnnecessary() {
         boolean keepsAll = target == null && transformer == null && prefix.isEmpty() && ttl != TtlMode.DROP;
-        V2Source found = new V2Source(source, logFolder());
+        V2Directory found = new V2Directory(source, logFolder());
         return keepsAll && (found.isBeingReplaced() || found.lastSnapshotIndex() == 0);
     }
 
@@ -190,7 +190,7 @@ public final class Migration {
             throw new IllegalArgumentException(
                     "the prefix " + prefix.toUtf8() + " matches no key: v2 keys begin with a slash");
         }
-        V2Source found = new V2Source(source, logFolder());
+        V2Directory found = new V2Directory(source, logFolder());
         found.requireStopped();
         if (target != null && Files.exists(target.resolve("member"))) {
             throw new IllegalArgumentException("data-dir " + target + " contains a member already");

@@ -10,7 +10,8 @@ import org.apiguardian.api.API;
  *
  * @param metadata headers, such as the token
  * @param timeoutNanos limit for connecting, sending and receiving, which the server learns too; 0 for none
- * @param memory account in which the response of a unary call counts while it arrives, if the channel can measure that
+ * @param memory reservation in which the response of a unary call counts while it arrives, if the channel can measure
+ *     that
  */
 @API(status = API.Status.INTERNAL)
 public record CallOptions(Map<String, String> metadata, long timeoutNanos, ResponseMemory memory) {}

@@ -162,7 +162,10 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         }
     }
 
-    /** Uses the call, which is not thread-safe. A lock could deadlock, since gRPC may call the listener meanwhile. */
+    /**
+     * Runs a step on the call of gRPC, which is not thread-safe. If a thread is running a step, it runs this one
+     * afterwards. A lock could deadlock, because gRPC may call the listener during a step.
+     */
     private void step(Consumer<ClientCall<Bytes, Bytes>> step) {
         if (ownFailure == null) {
             steps.add(step);
@@ -239,7 +242,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         return text.lines().findFirst().map(line -> line + ": ").orElse("") + FailureText.of(cause);
     }
 
-    /** Counts the only response of a call while it arrives, and fails the call when the account has no room. */
+    /** Counts the only response of a call while it arrives, and fails the call when the reservation has no room. */
     private void arrived(long bytes) {
         if (!isUnary()) {
             deliver(() -> listener.onArriving(bytes));

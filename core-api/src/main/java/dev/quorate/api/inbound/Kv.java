@@ -26,8 +26,8 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public interface Kv {
     /**
-     * Returns the same service for one call of a transport. Its response counts in an account, and may contain deferred
-     * records.
+     * Returns the same service for one call of a transport. Its response counts in a reservation, and may contain
+     * deferred records.
      *
      * @return the service; by default this one, with whole responses
      */

@@ -85,16 +85,15 @@ public final class MemoryShare {
         usedBytes.addAndGet(-bytes);
     }
 
-    /** Returns a new account, for an owner that knows its total size instead of each change. */
-    public Account account() {
-        return new Account();
+    public Reservation reservation() {
+        return new Reservation();
     }
 
-    /** Bytes that one owner holds of the share. Thread-safe. */
-    public final class Account {
+    /** Bytes of the share that one owner holds, who knows their total instead of each change. Thread-safe. */
+    public final class Reservation {
         private final AtomicLong heldBytes = new AtomicLong();
 
-        private Account() {}
+        private Reservation() {}
 
         /** Takes or releases the difference to the previous size, even beyond the limit. */
         public void set(long bytes) {

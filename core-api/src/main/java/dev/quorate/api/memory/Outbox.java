@@ -60,7 +60,7 @@ public final class Outbox implements AutoCloseable {
             return false;
         }
         boolean large = bytes > MemoryShare.SMALL_BYTES;
-        if (bytes > QueueRoom.TINY_BYTES && !all.hasRoom(!large || readsLarge)) {
+        if (bytes > WatchMemory.TINY_BYTES && !all.hasRoom(!large || readsLarge)) {
             waiting = true;
             all.addWaiting(this, !large || readsLarge);
             return false;

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class RequestMemory {
-    /** Claims above this size are large. A small message with its headers stays below it. */
+    /** Reservations above this size are large. A small message with its headers stays below it. */
     public static final int MEDIUM_BYTES = 2 * MemoryShare.SMALL_BYTES;
 
     private static final int SHORT_BYTES = 4 << 10;
 
-    /** Unfinished claims up to this size, which suffices for a frame of HTTP/2, may exceed their half. */
+    /** Unfinished reservations up to this size, which suffices for a frame of HTTP/2, may exceed their half. */
     private static final int FRAME_BYTES = 20 << 10;
 
-    /** Least size with which a short claim counts when it is spared, which bounds the search for a larger one. */
+    /** Least size with which a short reservation counts when it is spared, which bounds the search for a larger one. */
     private static final int SPARED_BYTES_MIN = 1 << 10;
 
     private static final int SPARED_BYTES_MAX = 8 << 20;
@@ -40,7 +40,7 @@ public final class RequestMemory {
     private final MemoryShare share;
     private final Pool medium;
     private final Pool large;
-    private final Deque<Claim> waiting = new ArrayDeque<>();
+    private final Deque<Reservation> waiting = new ArrayDeque<>();
 
     /** Whether the queue has admitted a request that stalled. Its older entries are then likely to stall too. */
     private boolean newestFirst;
@@ -63,13 +63,14 @@ public final class RequestMemory {
 
     /** Called twice a second, by the transport that owns the sockets. */
     public synchronized void tick() {
-        large.unfinished.forEach(claim -> claim.idleTicks = Math.min(STALL_TICKS + 1, claim.idleTicks + 1));
+        large.unfinished.forEach(
+                reservation -> reservation.idleTicks = Math.min(STALL_TICKS + 1, reservation.idleTicks + 1));
         admitWaiting();
     }
 
     private void admitWaiting() {
         while (!waiting.isEmpty()) {
-            Claim next = newestFirst ? waiting.getLast() : waiting.getFirst();
+            Reservation next = newestFirst ? waiting.getLast() : waiting.getFirst();
             if (large.hasRoom(next, next.bytes + next.wantedBytes)
                     && next.resize(next.bytes + next.wantedBytes, large)) {
                 next.stopWaiting();
@@ -81,28 +82,28 @@ public final class RequestMemory {
         newestFirst = false;
     }
 
-    private boolean displaceStalled(Claim needy) {
-        for (Claim claim : large.unfinished) {
-            if (claim != needy && claim.idleTicks > STALL_TICKS) {
+    private boolean displaceStalled(Reservation needy) {
+        for (Reservation reservation : large.unfinished) {
+            if (reservation != needy && reservation.idleTicks > STALL_TICKS) {
                 newestFirst = true;
-                claim.displace();
+                reservation.displace();
                 return true;
             }
         }
         return false;
     }
 
-    private boolean displaceOldest(Claim needy) {
-        Claim oldest = null;
+    private boolean displaceOldest(Reservation needy) {
+        Reservation oldest = null;
         long sparedBytes = 0;
-        for (Claim claim : medium.unfinished) {
-            if (claim == needy) {
+        for (Reservation reservation : medium.unfinished) {
+            if (reservation == needy) {
                 continue;
             }
-            oldest = oldest == null ? claim : oldest;
-            sparedBytes += Math.max(SPARED_BYTES_MIN, claim.bytes);
-            if (claim.bytes > SHORT_BYTES || sparedBytes > Math.min(SPARED_BYTES_MAX, medium.limitBytes / 2)) {
-                (claim.bytes > SHORT_BYTES ? claim : oldest).displace();
+            oldest = oldest == null ? reservation : oldest;
+            sparedBytes += Math.max(SPARED_BYTES_MIN, reservation.bytes);
+            if (reservation.bytes > SHORT_BYTES || sparedBytes > Math.min(SPARED_BYTES_MAX, medium.limitBytes / 2)) {
+                (reservation.bytes > SHORT_BYTES ? reservation : oldest).displace();
                 return true;
             }
         }
@@ -112,31 +113,31 @@ public final class RequestMemory {
     /** Part of the share. */
     private static final class Pool {
         private final long limitBytes;
-        private final Set<Claim> unfinished = new LinkedHashSet<>();
+        private final Set<Reservation> unfinished = new LinkedHashSet<>();
         private long usedBytes;
 
         Pool(long limitBytes) {
             this.limitBytes = limitBytes;
         }
 
-        /** A claim that exceeds the pool counts as the whole pool, so that a small heap serves it alone. */
+        /** A reservation that exceeds the pool counts as the whole pool, so that a small heap serves it alone. */
         long charge(long bytes) {
             return Math.min(bytes, limitBytes);
         }
 
-        boolean hasRoom(Claim claim, long bytes) {
-            return usedBytes - (claim.pool == this ? claim.chargedBytes : 0) + charge(bytes) <= limitBytes;
+        boolean hasRoom(Reservation reservation, long bytes) {
+            return usedBytes - (reservation.pool == this ? reservation.chargedBytes : 0) + charge(bytes) <= limitBytes;
         }
     }
 
     /**
-     * Memory of one request. Its owner calls it from one thread at a time. A short claim that is never unfinished takes
-     * no lock.
+     * Memory of one request. Its owner calls it from one thread at a time. A short reservation that is never unfinished
+     * takes no lock.
      */
-    public abstract static class Claim {
+    public abstract static class Reservation {
         private final RequestMemory memory;
 
-        /** Whether other threads may know the claim, so that the fields below need the lock. */
+        /** Whether other threads may know the reservation, so that the fields below need the lock. */
         private boolean shared;
 
         private long bytes;
@@ -148,14 +149,14 @@ public final class RequestMemory {
         private boolean unfinished;
         private boolean closed;
 
-        /** Creates an empty claim. */
-        protected Claim(RequestMemory memory) {
+        /** Creates an empty reservation. */
+        protected Reservation(RequestMemory memory) {
             this.memory = memory;
         }
 
         /**
-         * Called when the claim has been closed in favour of another one. The owner must end its request. Called on any
-         * thread and under a lock, so it may only schedule that.
+         * Called when the reservation has been closed in favour of another one. The owner must end its request. Called
+         * on any thread and under a lock, so it may only schedule that.
          */
         protected abstract void displaced();
 
@@ -221,7 +222,10 @@ public final class RequestMemory {
             return true;
         }
 
-        /** Asks for the room of a large request. {@link #admitted} follows, unless the claim is closed before. */
+        /**
+         * Waits in the queue of large requests for more bytes, without blocking. {@link #admitted} is called when they
+         * have been added, and never if the reservation is closed before.
+         */
         public final void await(long more) {
             shared = true;
             synchronized (memory) {
@@ -260,8 +264,8 @@ public final class RequestMemory {
         }
 
         /**
-         * Sets whether only the client can end the need for these bytes, as while a request arrives. Such a claim can
-         * be displaced. Setting it again makes it the newest.
+         * Sets whether only the client can end the need for these bytes, as while a request arrives. Such a reservation
+         * can be displaced. Setting it again makes it the newest.
          */
         public final void unfinished(boolean now) {
             if (!shared && !now) {
@@ -310,7 +314,7 @@ public final class RequestMemory {
             move(0, null, 0);
         }
 
-        /** Returns all bytes. Further calls have no effect, and the claim cannot grow again. */
+        /** Returns all bytes. Further calls have no effect, and the reservation cannot grow again. */
         public final void close() {
             if (!shared) {
                 end();

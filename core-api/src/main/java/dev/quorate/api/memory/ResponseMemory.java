@@ -6,10 +6,10 @@ import dev.quorate.api.error.StatusCode;
 import org.apiguardian.api.API;
 
 /**
- * Account of one call in the share for responses. The transport opens it, and closes it when the response is written or
- * the call has ended. The code that builds the response therefore need not release anything. Thread-safe.
+ * Reservation of one call in the share for responses. The transport opens it, and closes it when the response is
+ * written or the call has ended. The code that builds the response therefore need not release anything. Thread-safe.
  *
- * <p>The first {@link #FREE_BYTES} are not counted, so a small response always passes. An account of up to
+ * <p>The first {@link #FREE_BYTES} are not counted, so a small response always passes. A reservation of up to
  * {@link MemoryShare#SMALL_BYTES} may fill the share. Larger ones may fill three quarters of it, and only half with
  * memory that merely saves time.
  */
@@ -18,13 +18,13 @@ public final class ResponseMemory implements AutoCloseable {
     /** Bytes that each call may use without the share. */
     public static final int FREE_BYTES = 4 << 10;
 
-    /** Account of a caller that gets whole responses of any size. */
+    /** Reservation of a caller that gets whole responses of any size. */
     public static final ResponseMemory UNLIMITED = new ResponseMemory(new MemoryShare(Long.MAX_VALUE));
 
-    /** Account of a response that has no receiver. */
+    /** Reservation of a response that has no receiver. */
     public static final ResponseMemory DROPPED = new ResponseMemory(new MemoryShare(0));
 
-    /** Limit of an account for {@link #tryUseSpare}. */
+    /** Limit of a reservation for {@link #tryUseSpare}. */
     private static final long SPARE_BYTES_MAX = 64 << 20;
 
     static {
@@ -34,13 +34,13 @@ public final class ResponseMemory implements AutoCloseable {
     private final MemoryShare share;
     private long usedBytes;
     private long takenBytes; // from the share, for the used bytes
-    private long reservedBytes; // from the share, until the account is closed
+    private long reservedBytes; // from the share, until the reservation is closed
     private long creditBytes = FREE_BYTES; // reserved or free, and only for tryUse
     private boolean closed;
     private volatile boolean required;
     private volatile boolean dropped;
 
-    /** Opens an account. */
+    /** Opens a reservation. */
     public ResponseMemory(MemoryShare share) {
         this.share = share;
     }
@@ -82,10 +82,10 @@ public final class ResponseMemory implements AutoCloseable {
         return !isLimited() || tryUse(bytes, share.limitBytes() / 2, SPARE_BYTES_MAX);
     }
 
-    private synchronized boolean tryUse(long bytes, long ceilingBytes, long accountBytesMax) {
+    private synchronized boolean tryUse(long bytes, long ceilingBytes, long reservationBytesMax) {
         long total = usedBytes + bytes;
         long missing = total - FREE_BYTES - takenBytes;
-        if (closed || total > accountBytesMax) {
+        if (closed || total > reservationBytesMax) {
             return false;
         }
         if (missing > 0) {
@@ -112,8 +112,8 @@ public final class ResponseMemory implements AutoCloseable {
     }
 
     /**
-     * Raises the account to the size of a response that is already built. The response may be larger than the share, as
-     * long as the share has room before, or the response is required.
+     * Raises the reservation to the size of a response that is already built. The response may be larger than the
+     * share, as long as the share has room before, or the response is required.
      *
      * @return false if the response must be refused
      */

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The memory budget of a member or proxy. Every package may use this one. */
+/**
+ * The memory <em>budget</em> of a member or proxy. It is divided into one <em>share</em> for each use, and a
+ * <em>reservation</em> is the bytes that one owner holds of a share. Every package may use this one.
+ */
 @NullMarked
 package dev.quorate.api.memory;
 

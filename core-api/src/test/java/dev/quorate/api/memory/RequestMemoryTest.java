@@ -14,7 +14,7 @@ class RequestMemoryTest {
     private final MemoryShare share = new MemoryShare(8 * MB);
     private final RequestMemory memory = new RequestMemory(share);
 
-    private final class Request extends RequestMemory.Claim {
+    private final class Request extends RequestMemory.Reservation {
         private boolean displaced;
         private boolean admitted;
 

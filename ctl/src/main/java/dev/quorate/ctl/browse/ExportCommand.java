@@ -4,7 +4,7 @@ package dev.quorate.ctl.browse;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.ctl.client.Pages;
+import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
@@ -93,7 +93,7 @@ final class ExportCommand {
     private void read(Arguments arguments, Console console, Consumer<KeyValue> writer) {
         KeyRange range = KeyRange.prefix(arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0));
         boolean skipLeased = arguments.bool("skip-leased");
-        Pages pages = new Pages(Session.of(arguments, console).timedCalls(), range, false);
+        PagedRange pages = new PagedRange(Session.of(arguments, console).timedCalls(), range, false);
         pages.forEach(new Progress(console, "export"), each -> {
             leased += each.lease() == 0 ? 0 : 1;
             if (each.lease() == 0 || !skipLeased) {

@@ -4,7 +4,7 @@ package dev.quorate.ctl.browse;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.Pages;
+import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
@@ -77,7 +77,7 @@ final class TreeCommand {
         Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
         Client client = Session.of(arguments, console).timedCalls();
         Node root = new Node();
-        new Pages(client, KeyRange.prefix(prefix), true)
+        new PagedRange(client, KeyRange.prefix(prefix), true)
                 .forEach(
                         new Progress(console, "tree"),
                         each -> root.add(each.key()

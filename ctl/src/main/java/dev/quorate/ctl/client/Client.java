@@ -110,17 +110,14 @@ public final class Client implements AutoCloseable {
         return answer(services().kv().range(request));
     }
 
-    /** Performs a transaction. */
     public TxnResponse txn(TxnRequest request) {
         return answer(services().kv().txn(request));
     }
 
-    /** Calls the lease service. */
     public <A> A leases(Function<Leases, CompletableFuture<A>> call) {
         return answer(call.apply(services().leases()));
     }
 
-    /** Calls the service for users and roles. */
     public <A> A auth(Function<Auth, CompletableFuture<A>> call) {
         return answer(call.apply(services().auth()));
     }

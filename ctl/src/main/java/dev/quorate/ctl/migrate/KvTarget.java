@@ -19,7 +19,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.client.Pages;
+import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.migrate.live.LiveTarget;
@@ -187,7 +187,7 @@ final class KvTarget implements LiveTarget {
 
     /** Reads the keys with the prefix and their values. A read of only keys would not show their leases. */
     private void read(Consumer<KeyValue> consumer) {
-        new Pages(client, KeyRange.prefix(prefix), false).forEach(new Progress(console, "read"), consumer);
+        new PagedRange(client, KeyRange.prefix(prefix), false).forEach(new Progress(console, "read"), consumer);
     }
 
     @Override

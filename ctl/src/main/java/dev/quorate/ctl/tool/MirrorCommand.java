@@ -15,7 +15,7 @@ import dev.quorate.api.model.WatchResponse;
 import dev.quorate.ctl.channel.Certificates;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
-import dev.quorate.ctl.client.Pages;
+import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -122,7 +122,7 @@ final class MirrorCommand {
     private void copy(long firstRevision, Console console) {
         long revision = firstRevision - 1;
         if (revision <= 0) {
-            Pages pages = new Pages(source, KeyRange.prefix(prefix), false);
+            PagedRange pages = new PagedRange(source, KeyRange.prefix(prefix), false);
             revision = pages.revision();
             pages.forEach(new Progress(console, "copy"), each -> {
                 target.kv(kv -> kv.put(PutRequest.of(renamed(each.key()), each.value())));

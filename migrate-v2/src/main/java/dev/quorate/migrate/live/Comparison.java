@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A file is <em>old</em> if it has not changed after the position of the copy.
  */
-final class Comparison implements V2Source.Listing {
+final class Comparison implements V2Cluster.Listing {
     private static final int BATCH_BYTES = 1 << 20; // a server accepts requests of 1.5 MiB
     private static final char REPLACEMENT = 0xFFFD;
 

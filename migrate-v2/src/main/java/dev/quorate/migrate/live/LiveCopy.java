@@ -43,7 +43,7 @@ public final class LiveCopy {
     private static final int RETRIES_MAX = 60;
     private static final LiveEvent WAKE_UP = new LiveEvent("stop", new LiveNode(Bytes.EMPTY, null, 0, 0));
 
-    private final V2Source source;
+    private final V2Cluster source;
     private final LiveTarget target;
     private final CopiedKeys copied;
     private final Bytes prefix;
@@ -78,7 +78,7 @@ public final class LiveCopy {
             throw new IllegalArgumentException("the prefix " + text
                     + " matches only hidden keys, which a live copy does not carry: read them with a v2 client");
         }
-        this.source = new V2Source(endpoints);
+        this.source = new V2Cluster(endpoints);
         this.target = target;
         this.copied = new CopiedKeys(target);
         this.prefix = prefix;

@@ -8,9 +8,9 @@ import java.util.List;
 /** Appends entries to the leader's own log and advances the commit index. */
 final class Appender {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
 
-    Appender(NodeState state, Outbox outbox) {
+    Appender(NodeState state, OutgoingMessages outbox) {
         this.state = state;
         this.outbox = outbox;
     }

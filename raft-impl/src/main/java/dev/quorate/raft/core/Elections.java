@@ -27,11 +27,11 @@ final class Elections {
     static final Bytes TRANSFER_CONTEXT = Bytes.utf8("CampaignTransfer");
 
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
     private final Roles roles;
     private final Replicator replicator;
 
-    Elections(NodeState state, Outbox outbox, Roles roles, Replicator replicator) {
+    Elections(NodeState state, OutgoingMessages outbox, Roles roles, Replicator replicator) {
         this.state = state;
         this.outbox = outbox;
         this.roles = roles;

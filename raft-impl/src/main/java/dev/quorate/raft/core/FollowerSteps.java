@@ -13,11 +13,11 @@ import dev.quorate.raft.spi.Snapshot;
  */
 final class FollowerSteps implements RoleSteps {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
     private final Elections elections;
     private final Membership membership;
 
-    FollowerSteps(NodeState state, Outbox outbox, Elections elections, Membership membership) {
+    FollowerSteps(NodeState state, OutgoingMessages outbox, Elections elections, Membership membership) {
         this.state = state;
         this.outbox = outbox;
         this.elections = elections;

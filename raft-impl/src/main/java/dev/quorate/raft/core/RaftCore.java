@@ -52,7 +52,7 @@ public final class RaftCore {
      */
     public RaftCore(RaftSettings settings, LogStorage storage, long applied, Random random, TraceListener listener) {
         state = new NodeState(settings, new LogView(storage, settings.applyBytesMax()), random, listener);
-        Outbox outbox = new Outbox(state);
+        OutgoingMessages outbox = new OutgoingMessages(state);
         Appender appender = new Appender(state, outbox);
         Replicator replicator = new Replicator(state, outbox);
         roles = new Roles(state, appender);

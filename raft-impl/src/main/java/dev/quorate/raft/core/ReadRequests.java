@@ -15,11 +15,11 @@ import java.util.List;
  */
 final class ReadRequests {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
     private final Replicator replicator;
     private List<Message> pending = new ArrayList<>(); // arrived before an entry of the term was committed
 
-    ReadRequests(NodeState state, Outbox outbox, Replicator replicator) {
+    ReadRequests(NodeState state, OutgoingMessages outbox, Replicator replicator) {
         this.state = state;
         this.outbox = outbox;
         this.replicator = replicator;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadyBuilder {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
     private final boolean async;
     private Ready.SoftState lastSoftState;
     private HardState lastHardState;
@@ -28,7 +28,7 @@ final class ReadyBuilder {
      */
     private final List<Message> stepsOnAdvance = new ArrayList<>();
 
-    ReadyBuilder(NodeState state, Outbox outbox) {
+    ReadyBuilder(NodeState state, OutgoingMessages outbox) {
         this.state = state;
         this.outbox = outbox;
         async = state.settings().asyncStorage();

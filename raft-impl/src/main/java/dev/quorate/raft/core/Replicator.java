@@ -17,9 +17,9 @@ import java.util.List;
  */
 final class Replicator {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
 
-    Replicator(NodeState state, Outbox outbox) {
+    Replicator(NodeState state, OutgoingMessages outbox) {
         this.state = state;
         this.outbox = outbox;
     }

@@ -12,12 +12,12 @@ import dev.quorate.raft.spi.MessageType;
  */
 final class TermCheck {
     private final NodeState state;
-    private final Outbox outbox;
+    private final OutgoingMessages outbox;
     private final Roles roles;
     private final Elections elections;
     private final StorageSteps storage;
 
-    TermCheck(NodeState state, Outbox outbox, Roles roles, Elections elections, StorageSteps storage) {
+    TermCheck(NodeState state, OutgoingMessages outbox, Roles roles, Elections elections, StorageSteps storage) {
         this.state = state;
         this.outbox = outbox;
         this.roles = roles;

@@ -23,7 +23,7 @@ final class EntryMemory {
     private final Backlog backlog;
     private final LogLimits limits;
     private final MemoryShare share;
-    private final MemoryShare.Account account;
+    private final MemoryShare.Reservation reservation;
 
     EntryMemory(RaftCore core, LogTail tail, Backlog backlog, RaftConfig config) {
         this.core = core;
@@ -31,7 +31,7 @@ final class EntryMemory {
         this.backlog = backlog;
         limits = config.limits();
         share = config.memory();
-        account = share.account();
+        reservation = share.reservation();
     }
 
     /** Returns the part of a received message that has room; null for none. */
@@ -89,11 +89,11 @@ final class EntryMemory {
     void update(long queuedBytes) {
         long pendingBytes = backlog.bytes() + queuedBytes;
         tail.limitApplied(share.limitBytes() - pendingBytes);
-        account.set(pendingBytes + tail.appliedBytes());
+        reservation.set(pendingBytes + tail.appliedBytes());
     }
 
     /** Called when the node has stopped. */
     void release() {
-        account.set(0);
+        reservation.set(0);
     }
 }

@@ -68,7 +68,7 @@ public final class Access implements KeyMemory.Permissions {
         return propose(command, ResponseMemory.UNLIMITED);
     }
 
-    /** Proposes a command with the identity of the caller, and counts its response in an account. */
+    /** Proposes a command with the identity of the caller, and counts its response in a reservation. */
     public <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
         if (!state().enabled()) {
             return control.replication().proposals().propose(command, Identity.NONE, response);

@@ -54,7 +54,7 @@ public final class KeyMemory {
     private final LongSupplier rowBytes;
     private final boolean enforced;
     private final MemoryShare share;
-    private final MemoryShare.Account stored;
+    private final MemoryShare.Reservation stored;
     private final MemoryShare deletions;
     private final AtomicBoolean reported = new AtomicBoolean();
     private volatile long historyBytes;
@@ -72,7 +72,7 @@ public final class KeyMemory {
         this.rowBytes = rowBytes;
         this.enforced = enforced;
         share = budget.share(MemoryBudget.Use.KEYS);
-        stored = share.account();
+        stored = share.reservation();
         deletions = new MemoryShare(budget.heapBytes() / 5 * 2);
         measure();
     }

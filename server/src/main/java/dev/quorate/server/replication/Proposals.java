@@ -98,7 +98,7 @@ public final class Proposals {
         return propose(command, caller, ResponseMemory.UNLIMITED);
     }
 
-    /** Proposes a command of a user, and counts its response in an account. */
+    /** Proposes a command of a user, and counts its response in a reservation. */
     public <R> CompletableFuture<R> propose(Command<R> command, Identity caller, ResponseMemory response) {
         return propose(command, caller, response, consensus::propose);
     }

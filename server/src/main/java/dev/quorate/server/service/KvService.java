@@ -123,8 +123,8 @@ public final class KvService implements Kv {
     }
 
     @Override
-    public Kv within(ResponseMemory account) {
-        return new KvService(this, access, account);
+    public Kv within(ResponseMemory reservation) {
+        return new KvService(this, access, reservation);
     }
 
     @Override

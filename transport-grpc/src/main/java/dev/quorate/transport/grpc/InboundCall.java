@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: gRPC, {@code doc/PROTOCOL-HTTP2.md}, Length-Prefixed-Message.
  */
-final class InboundCall extends RequestMemory.Claim implements CallStream.Source {
+final class InboundCall extends RequestMemory.Reservation implements CallStream.Source {
     /** Memory of an open call, in Netty, gRPC and the member. */
     private static final int CALL_BYTES = 1792;
 
@@ -194,14 +194,14 @@ final class InboundCall extends RequestMemory.Claim implements CallStream.Source
         if (bytes <= 0) {
             return true;
         }
-        long claimed = claimedBytes();
+        long before = bytesInShare();
         heldBytes += bytes;
         reservedBytes += bytes;
-        return claimedBytes() == claimed || grow(claimedBytes() - claimed);
+        return bytesInShare() == before || grow(bytesInShare() - before);
     }
 
     /** Returns the bytes of messages that count in the share for requests. */
-    private long claimedBytes() {
+    private long bytesInShare() {
         return unread == null ? heldBytes : Math.max(0, heldBytes - OWN_BYTES);
     }
 
@@ -290,9 +290,9 @@ final class InboundCall extends RequestMemory.Claim implements CallStream.Source
             unneeded += reservedBytes;
             reservedBytes = 0;
         }
-        long claimed = claimedBytes();
+        long before = bytesInShare();
         heldBytes -= unneeded;
-        shrink(claimed - claimedBytes());
+        shrink(before - bytesInShare());
         if (displaceable) {
             displaceable = false; // it has made progress, so it becomes the newest
             unfinished(false);
@@ -319,7 +319,7 @@ final class InboundCall extends RequestMemory.Claim implements CallStream.Source
     /** Lets the call be displaced for as long as it holds memory that only its client can free. */
     void settle() {
         boolean pending = prefixBytes > 0 || messages != (unread == null ? 1 : 0);
-        boolean now = (pending && (unread == null || claimedBytes() > 0))
+        boolean now = (pending && (unread == null || bytesInShare() > 0))
                 || headerBytes > USUAL_HEADER_BYTES
                 || (answered && !halfClosed);
         if (open && now != displaceable) {

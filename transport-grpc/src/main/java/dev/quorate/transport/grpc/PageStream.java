@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The client may send more of its body when the endpoint has taken the previous part. The next part of the response
  * is read when the previous one is written to the socket.
  */
-final class PageStream extends RequestMemory.Claim {
+final class PageStream extends RequestMemory.Reservation {
     private static final int STREAM_BYTES = 2 * ClientConnections.CONNECTION_BYTES;
     private static final HttpDecoderConfig RESPONSES = new HttpDecoderConfig()
             .setMaxHeaderSize(4 * ClientConnections.METADATA_BYTES_MAX) // a redirect repeats the path, with escapes

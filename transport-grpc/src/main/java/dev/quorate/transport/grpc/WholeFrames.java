@@ -31,7 +31,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
 
     private final RequestMemory memory;
     private @Nullable ByteBuf rest;
-    private RequestMemory.@Nullable Claim claim;
+    private RequestMemory.@Nullable Reservation reservation;
     private int claimedBytes;
 
     /** Distance from the first byte that was not passed on to the first frame that was not seen completely. */
@@ -108,10 +108,10 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
 
     private void count(ChannelHandlerContext context) {
         if (rest != null && !ended && rest.capacity() > Math.max(OWN_BYTES, claimedBytes)) {
-            if (claim == null) {
-                claim = new ConnectionClaim(memory, context.channel());
+            if (reservation == null) {
+                reservation = new ConnectionReservation(memory, context.channel());
             }
-            ended = !claim.grow(rest.capacity() - claimedBytes);
+            ended = !reservation.grow(rest.capacity() - claimedBytes);
             claimedBytes = rest.capacity();
         }
         if (ended) {
@@ -122,9 +122,9 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
     }
 
     private void release() {
-        if (claim != null) {
-            claim.close();
-            claim = null;
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
             claimedBytes = 0;
         }
     }

@@ -3,7 +3,7 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import io.vertx.core.Context;
 import java.util.function.IntConsumer;
 
@@ -23,8 +23,8 @@ record Connection(Caller caller, boolean secure, MemoryBudget memory, IntConsume
         this(caller, secure, UNLIMITED, change -> {});
     }
 
-    /** Returns an empty room for a part of a request. */
-    RequestRoom room(Context loop, Runnable onDisplaced) {
-        return new RequestRoom(memory.requests(), task -> loop.runOnContext(now -> task.run()), onDisplaced);
+    /** Returns an empty reservation for a part of a request. */
+    HttpReservation reservation(Context loop, Runnable onDisplaced) {
+        return new HttpReservation(memory.requests(), task -> loop.runOnContext(now -> task.run()), onDisplaced);
     }
 }

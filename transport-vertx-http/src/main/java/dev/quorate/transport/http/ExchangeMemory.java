@@ -3,8 +3,8 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.transport.http.route.HttpReservation;
 import dev.quorate.transport.http.route.Page;
-import dev.quorate.transport.http.route.RequestRoom;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -22,7 +22,7 @@ final class ExchangeMemory {
     private final HttpServerRequest request;
     private final Connection connection;
     private final Context loop;
-    private final RequestRoom room;
+    private final HttpReservation reservation;
     private long headBytes;
     private long streamBytes;
     private boolean closed;
@@ -31,7 +31,7 @@ final class ExchangeMemory {
         this.request = request;
         this.connection = connection;
         this.loop = loop;
-        this.room = connection.room(loop, () -> request.response().reset());
+        this.reservation = connection.reservation(loop, () -> request.response().reset());
         connection.calls().accept(1);
     }
 
@@ -39,15 +39,15 @@ final class ExchangeMemory {
     boolean open() {
         headBytes = 2L * request.uri().length(); // also decoded
         for (Map.Entry<String, String> header : request.headers()) {
-            headBytes += Inflow.HEADER_BYTES
+            headBytes += RelayMemory.HEADER_BYTES
                     + header.getKey().length()
                     + header.getValue().length();
         }
         if (isMultiplexed() && connection.memory().requests().isNearlyFull()) {
             return false; // the last room is for clients that cannot open requests without end
         }
-        room.unfinished(headBytes > USUAL_HEAD_BYTES);
-        return room.cover(EXCHANGE_BYTES + headBytes);
+        reservation.unfinished(headBytes > USUAL_HEAD_BYTES);
+        return reservation.cover(EXCHANGE_BYTES + headBytes);
     }
 
     /**
@@ -63,7 +63,7 @@ final class ExchangeMemory {
             return false;
         }
         streamBytes = bytes;
-        room.close();
+        reservation.close();
         return true;
     }
 
@@ -78,7 +78,7 @@ final class ExchangeMemory {
     void close() {
         if (!closed) {
             closed = true;
-            room.close();
+            reservation.close();
             connections().release(streamBytes);
             // Vert.x flushes a response only after the current read. Until then, the connection must not count as idle.
             loop.runOnContext(flushed -> connection.calls().accept(-1));

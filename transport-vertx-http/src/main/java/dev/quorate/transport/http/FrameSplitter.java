@@ -16,7 +16,7 @@ import io.netty.channel.ChannelPipeline;
  */
 final class FrameSplitter extends ChannelInboundHandlerAdapter {
     /** Below the frame limit of Vert.x. A multiple of the length of the mask, which thus fits each fragment. */
-    private static final int FRAGMENT_BYTES = Inflow.SLICE_BYTES;
+    private static final int FRAGMENT_BYTES = RelayMemory.SLICE_BYTES;
 
     private static final int FINAL = 0x80;
     private static final int CONTROL = 0x08;
@@ -34,7 +34,7 @@ final class FrameSplitter extends ChannelInboundHandlerAdapter {
 
     /** Adds the handler after the flow control, which has to count the bytes as they were sent. */
     void install(ChannelPipeline pipeline) {
-        ChannelHandlerContext flowControl = pipeline.context(Inflow.class);
+        ChannelHandlerContext flowControl = pipeline.context(RelayMemory.class);
         if (flowControl == null) {
             pipeline.addFirst(this);
         } else {

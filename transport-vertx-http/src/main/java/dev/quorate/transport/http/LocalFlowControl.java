@@ -37,7 +37,7 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     private int unreadBytesMax = UNREAD_BYTES_MAX;
 
     /** Counts and acknowledges the bytes that the channel of the relay writes; null for the channel of Vert.x. */
-    private @Nullable Inflow inflow;
+    private @Nullable RelayMemory relayMemory;
 
     /**
      * Deferred close of the channel; null unless a close waits for the peer. Written on the event loop of the channel.
@@ -59,23 +59,23 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     /** Adds flow control in both directions. Called before the channels are connected. */
     static void install(Channel server, Channel client, RequestMemory memory, boolean http1) {
         LocalFlowControl handler = new LocalFlowControl(server, client);
-        Inflow inflow = new Inflow(server, memory, http1, handler.peer::acknowledge);
-        handler.peer.inflow = inflow;
+        RelayMemory relayMemory = new RelayMemory(server, memory, http1, handler.peer::acknowledge);
+        handler.peer.relayMemory = relayMemory;
         handler.peer.unreadBytesMax = UNREAD_REQUEST_BYTES_MAX;
-        server.pipeline().addFirst(handler, inflow);
+        server.pipeline().addFirst(handler, relayMemory);
         client.pipeline().addFirst(handler.peer);
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         long length = lengthOf(message);
-        if (inflow != null && !inflow.sent(length)) {
+        if (relayMemory != null && !relayMemory.sent(length)) {
             ReferenceCountUtil.release(message);
             promise.tryFailure(new ClosedChannelException());
             context.close();
             return;
         }
-        context.write(inflow == null ? message : onHeap((ByteBuf) message), promise);
+        context.write(relayMemory == null ? message : onHeap((ByteBuf) message), promise);
         if (length > 0) {
             unreadBytes.addAndGet(length);
             updateWritability();
@@ -86,7 +86,7 @@ final class LocalFlowControl extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext context, Object message) {
         long length = lengthOf(message);
         context.fireChannelRead(message);
-        if (peer.inflow == null) {
+        if (peer.relayMemory == null) {
             peer.acknowledge(length);
         }
     }
@@ -96,7 +96,7 @@ final class LocalFlowControl extends ChannelDuplexHandler {
         pendingClose = () -> context.close(promise);
         if (unreadBytes.get() == 0 || !peer.channel.isActive()) {
             closeNow();
-        } else if (inflow != null) { // the client is gone, so only bytes that Vert.x accepts at once are delivered
+        } else if (relayMemory != null) { // the client is gone, so only bytes that Vert.x accepts at once are delivered
             peer.channel.eventLoop().execute(() -> channel.eventLoop().execute(this::closeNow));
         }
     }

@@ -2,23 +2,23 @@
 package dev.quorate.transport.http;
 
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.transport.http.metrics.Registry;
+import dev.quorate.transport.http.metrics.MetricRegistry;
 import java.util.function.DoubleSupplier;
 import org.apiguardian.api.API;
 
 /** Metrics in the text format of Prometheus, with exactly the names of their registration. Thread-safe. */
 @API(status = API.Status.EXPERIMENTAL)
 public final class PrometheusMetrics implements Metrics {
-    private final Registry registry;
+    private final MetricRegistry registry;
     private final Metrics receiver;
 
     /** Creates a registry with the metrics of the process. */
     public PrometheusMetrics() {
-        registry = new Registry();
+        registry = new MetricRegistry();
         receiver = registry;
     }
 
-    private PrometheusMetrics(Registry registry, Metrics receiver) {
+    private PrometheusMetrics(MetricRegistry registry, Metrics receiver) {
         this.registry = registry;
         this.receiver = receiver;
     }

@@ -3,7 +3,7 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.transport.http.route.Body;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -23,7 +23,7 @@ final class RequestBody implements Body {
     private static final int PIECE_BYTES = 64;
 
     /** Data that Vert.x accepts for a paused request: 16 pieces of HTTP/1, or the window of HTTP/2. */
-    private static final int PAUSED_HTTP1_BYTES = 16 * Inflow.SLICE_BYTES;
+    private static final int PAUSED_HTTP1_BYTES = 16 * RelayMemory.SLICE_BYTES;
 
     private static final int PAUSED_HTTP2_BYTES = 64 << 10;
 
@@ -35,8 +35,8 @@ final class RequestBody implements Body {
     private final Connection connection;
     private final Queue<Bytes> ahead = new ArrayDeque<>(2);
     private int aheadBytes;
-    private @Nullable RequestRoom aheadRoom;
-    private @Nullable RequestRoom collectedRoom;
+    private @Nullable HttpReservation aheadReservation;
+    private @Nullable HttpReservation collectedReservation;
     private long collectedBytes;
     private @Nullable CompletableFuture<Bytes> requested;
     private @Nullable Throwable failure;
@@ -79,15 +79,17 @@ final class RequestBody implements Body {
     public CompletableFuture<Bytes> collect(int bytesMax) {
         loop.runOnContext(now -> {
             if (failure == null) {
-                RequestRoom room = connection.room(loop, () -> fail(RequestRoom.refusal()));
-                collectedRoom = room;
-                room.unfinished(!ended);
+                HttpReservation reservation = connection.reservation(loop, () -> fail(HttpReservation.refusal()));
+                collectedReservation = reservation;
+                reservation.unfinished(!ended);
                 admitted = false;
                 long stated = Body.statedLength(request.getHeader("Content-Length"));
-                room.expect(COLLECTED_COPIES * Math.min(stated, bytesMax)).thenRun(() -> {
-                    admitted = true;
-                    deliver();
-                });
+                reservation
+                        .expect(COLLECTED_COPIES * Math.min(stated, bytesMax))
+                        .thenRun(() -> {
+                            admitted = true;
+                            deliver();
+                        });
             }
         });
         return Body.super.collect(bytesMax);
@@ -115,7 +117,7 @@ final class RequestBody implements Body {
             return;
         }
         if (!countAhead() || (piece != null && !countCollected(piece))) {
-            fail(RequestRoom.refusal());
+            fail(HttpReservation.refusal());
         } else if (waiting != null && piece != null) {
             requested = null;
             waiting.complete(piece);
@@ -128,21 +130,23 @@ final class RequestBody implements Body {
             closeAhead();
             return true;
         }
-        RequestRoom room = aheadRoom == null ? connection.room(loop, () -> fail(RequestRoom.refusal())) : aheadRoom;
-        aheadRoom = room;
-        room.unfinished(aheadBytes > Inflow.SLICE_BYTES);
+        HttpReservation reservation = aheadReservation == null
+                ? connection.reservation(loop, () -> fail(HttpReservation.refusal()))
+                : aheadReservation;
+        aheadReservation = reservation;
+        reservation.unfinished(aheadBytes > RelayMemory.SLICE_BYTES);
         if (!paused && !ended && aheadBytes > AHEAD_BYTES_MAX) {
             paused = true;
             request.pause();
         }
         int inVertx = request.version() == HttpVersion.HTTP_2 ? PAUSED_HTTP2_BYTES : PAUSED_HTTP1_BYTES;
-        return room.cover(aheadBytes + (paused ? inVertx : 0L));
+        return reservation.cover(aheadBytes + (paused ? inVertx : 0L));
     }
 
     private void closeAhead() {
-        if (aheadRoom != null) {
-            aheadRoom.close();
-            aheadRoom = null;
+        if (aheadReservation != null) {
+            aheadReservation.close();
+            aheadReservation = null;
         }
         if (paused) {
             paused = false;
@@ -155,16 +159,16 @@ final class RequestBody implements Body {
     }
 
     private boolean countCollected(Bytes piece) {
-        RequestRoom room = collectedRoom;
-        if (room == null) {
+        HttpReservation reservation = collectedReservation;
+        if (reservation == null) {
             return true;
         }
         collectedBytes += piece.length();
-        room.arrived(piece.length());
+        reservation.arrived(piece.length());
         if (piece.isEmpty()) {
-            room.unfinished(false);
+            reservation.unfinished(false);
         }
-        return room.cover(COLLECTED_COPIES * collectedBytes);
+        return reservation.cover(COLLECTED_COPIES * collectedBytes);
     }
 
     /** Discards the rest, so that the connection can be used for the next request. */
@@ -173,8 +177,8 @@ final class RequestBody implements Body {
         ahead.clear();
         aheadBytes = 0;
         closeAhead();
-        if (collectedRoom != null) {
-            collectedRoom.close();
+        if (collectedReservation != null) {
+            collectedReservation.close();
         }
         deliver();
     }

@@ -22,7 +22,7 @@ public final class GrpcUpstream implements Upstream {
     private static final Duration SYNC_TIME_LIMIT = Duration.ofSeconds(5);
 
     private final RemoteServices members;
-    private final WatchIntake intake;
+    private final UpstreamWatchMemory watchMemory;
 
     /**
      * Creates the channels, which connect on first use.
@@ -39,7 +39,7 @@ public final class GrpcUpstream implements Upstream {
             MemoryBudget memory,
             Executor executor) {
         MemoryShare responses = memory.share(MemoryBudget.Use.RESPONSES);
-        this.intake = new WatchIntake(memory.share(MemoryBudget.Use.WATCHES), executor);
+        this.watchMemory = new UpstreamWatchMemory(memory.share(MemoryBudget.Use.WATCHES), executor);
         this.members = RemoteServices.create(
                         urls,
                         url -> MemberChannel.open(url, settings, responses),
@@ -60,7 +60,7 @@ public final class GrpcUpstream implements Upstream {
 
     /** Call it once a second. Passes over silent watchers. */
     public void tick() {
-        intake.tick();
+        watchMemory.tick();
     }
 
     @Override
@@ -75,7 +75,7 @@ public final class GrpcUpstream implements Upstream {
 
     @Override
     public Runnable watch(Caller caller, WatchCreateRequest request, Responses responses) {
-        RemoteWatch watch = new RemoteWatch(members, caller.token(), intake, request, responses);
+        RemoteWatch watch = new RemoteWatch(members, caller.token(), watchMemory, request, responses);
         watch.open();
         return watch::cancel;
     }

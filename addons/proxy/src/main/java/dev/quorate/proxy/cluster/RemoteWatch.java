@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watcher at a member. It always asks for the next response, so gRPC buffers only the one that is arriving. If the
- * {@link WatchIntake} has no room for it, the watcher continues later on a new call. It asks for fragments, since etcd
- * sends up to 1,000 revisions at once, and passes on the complete revisions of each. Thread-safe.
+ * {@link UpstreamWatchMemory} has no room for it, the watcher continues later on a new call. It asks for fragments,
+ * since etcd sends up to 1,000 revisions at once, and passes on the complete revisions of each. Thread-safe.
  */
-final class RemoteWatch implements WatchIntake.Stream {
+final class RemoteWatch implements UpstreamWatchMemory.Stream {
     private final RemoteServices members;
     private final CallOptions options;
-    private final WatchIntake intake;
+    private final UpstreamWatchMemory watchMemory;
     private final WatchCreateRequest request;
     private final Upstream.Responses responses;
     private volatile long nextRevision; // changed by one call at a time, like the next field
@@ -38,7 +38,7 @@ final class RemoteWatch implements WatchIntake.Stream {
     RemoteWatch(
             RemoteServices members,
             String token,
-            WatchIntake intake,
+            UpstreamWatchMemory watchMemory,
             WatchCreateRequest request,
             Upstream.Responses responses) {
         this.members = members;
@@ -46,7 +46,7 @@ final class RemoteWatch implements WatchIntake.Stream {
                 token.isEmpty() ? Map.of("hasleader", "true") : Map.of("hasleader", "true", "token", token),
                 0,
                 ResponseMemory.UNLIMITED);
-        this.intake = intake;
+        this.watchMemory = watchMemory;
         this.request = request;
         this.responses = responses;
         this.nextRevision = request.startRevision();
@@ -82,7 +82,7 @@ final class RemoteWatch implements WatchIntake.Stream {
             ended = true;
             last = current;
             current = null;
-            intake.release(this);
+            watchMemory.release(this);
         }
         if (last != null) {
             last.call.thenAccept(Channel.Call::cancel);
@@ -111,7 +111,7 @@ final class RemoteWatch implements WatchIntake.Stream {
         @Override
         public void onArriving(long bytes) {
             synchronized (RemoteWatch.this) {
-                if (!equals(current) || intake.admit(RemoteWatch.this, bytes)) {
+                if (!equals(current) || watchMemory.admit(RemoteWatch.this, bytes)) {
                     return;
                 }
                 current = null;
@@ -141,7 +141,7 @@ final class RemoteWatch implements WatchIntake.Stream {
         private @Nullable WatchResponse advance(WatchResponse response) {
             long revision = response.header().revision();
             if (response.created() && !response.canceled()) {
-                intake.discard(RemoteWatch.this);
+                watchMemory.discard(RemoteWatch.this);
                 if (createdRevision != Long.MAX_VALUE) {
                     return null;
                 }
@@ -151,12 +151,12 @@ final class RemoteWatch implements WatchIntake.Stream {
             }
             Events events = completeRevisions(response);
             if (response.fragment()) {
-                intake.discard(RemoteWatch.this); // it keeps its turn, or a large revision might never arrive
+                watchMemory.discard(RemoteWatch.this); // it keeps its turn, or a large revision might never arrive
                 if (events.isEmpty()) {
                     return null;
                 }
             } else {
-                intake.release(RemoteWatch.this);
+                watchMemory.release(RemoteWatch.this);
             }
             long last = events.isEmpty()
                     ? revision
@@ -204,7 +204,7 @@ final class RemoteWatch implements WatchIntake.Stream {
                     return;
                 }
                 current = null;
-                intake.release(RemoteWatch.this);
+                watchMemory.release(RemoteWatch.this);
             }
             responses.onEnd(
                     failure == null || failure.code() == StatusCode.CANCELED // also when its endpoint is removed

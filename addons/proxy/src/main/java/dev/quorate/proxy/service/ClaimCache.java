@@ -45,13 +45,13 @@ final class ClaimCache {
     private final Map<Bytes, Slot> slots = new LinkedHashMap<>(16, 0.75f, true); // least recently used first
     private final LongSupplier nanos;
     private final long bytesMax;
-    private final MemoryShare.Account account;
+    private final MemoryShare.Reservation reservation;
     private long bytes;
 
-    /** Creates an empty cache, which takes over the account from the cache of the previous session. */
-    ClaimCache(LongSupplier nanos, long bytesMax, MemoryShare.Account account) {
-        this.account = account;
-        account.set(0);
+    /** Creates an empty cache, which takes over the reservation from the cache of the previous session. */
+    ClaimCache(LongSupplier nanos, long bytesMax, MemoryShare.Reservation reservation) {
+        this.reservation = reservation;
+        reservation.set(0);
         this.nanos = nanos;
         this.bytesMax = bytesMax;
     }
@@ -110,7 +110,7 @@ final class ClaimCache {
                 claims.put(slot.key, slot.value.header().revision());
             }
         }
-        account.set(bytes);
+        reservation.set(bytes);
         return claims;
     }
 }

@@ -7,7 +7,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.WatchStream;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyRange;
@@ -49,7 +49,7 @@ final class ClientWatches implements WatchStream {
     private record Queued(WatchResponse response, @Nullable WatchBatch batch) {}
 
     private final SharedWatches shared;
-    private final QueueRoom room;
+    private final WatchMemory watchMemory;
     private final Caller caller;
     private final Kv kv;
     private final Timer timer;
@@ -77,7 +77,7 @@ final class ClientWatches implements WatchStream {
      */
     ClientWatches(SharedWatches shared, Caller caller, Kv kv, Timer timer, Runnable onAvailable) {
         this.shared = shared;
-        this.room = shared.room();
+        this.watchMemory = shared.watchMemory();
         this.caller = caller;
         this.kv = kv;
         this.timer = timer;
@@ -95,7 +95,9 @@ final class ClientWatches implements WatchStream {
             synchronized (this) {
                 long keyBytes = (long) request.range().key().length()
                         + request.range().end().length();
-                long bytes = creations < CREATIONS_MAX ? room.tryAddWatcher(keyBytes, watchers.size() + creations) : 0;
+                long bytes = creations < CREATIONS_MAX
+                        ? watchMemory.tryAddWatcher(keyBytes, watchers.size() + creations)
+                        : 0;
                 if (bytes > 0) {
                     creations++;
                     lastCreation = lastCreation
@@ -154,7 +156,7 @@ final class ClientWatches implements WatchStream {
         synchronized (this) {
             creations--;
             if (closed || header == null) {
-                room.removeWatcher(stateBytes);
+                watchMemory.removeWatcher(stateBytes);
             }
             if (closed) {
                 return null;
@@ -205,7 +207,7 @@ final class ClientWatches implements WatchStream {
     private synchronized @Nullable Watcher remove(long watchId) {
         Watcher watcher = watchers.remove(watchId);
         if (watcher != null) {
-            room.removeWatcher(watcher.stateBytes);
+            watchMemory.removeWatcher(watcher.stateBytes);
             paused.remove(watcher);
             watcher.reserve(0);
         }
@@ -227,7 +229,8 @@ final class ClientWatches implements WatchStream {
             }
             queue.add(new Queued(response, batch));
             queueBytes += WatchMessages.sizeMax(response);
-            room.take(RESPONSE_BYTES + (batch != null && batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0));
+            watchMemory.take(
+                    RESPONSE_BYTES + (batch != null && batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0));
         }
         onAvailable.run();
     }
@@ -236,7 +239,8 @@ final class ClientWatches implements WatchStream {
         Queued first = queue.remove();
         WatchBatch batch = first.batch;
         queueBytes -= WatchMessages.sizeMax(first.response);
-        room.release(RESPONSE_BYTES + (batch != null && batch.holders().decrementAndGet() == 0 ? batch.bytes() : 0));
+        watchMemory.release(
+                RESPONSE_BYTES + (batch != null && batch.holders().decrementAndGet() == 0 ? batch.bytes() : 0));
         return first.response;
     }
 
@@ -289,7 +293,7 @@ final class ClientWatches implements WatchStream {
                 return;
             }
             for (Watcher watcher : paused) {
-                if (room.admits(watcher.refusedBytes, live)) {
+                if (watchMemory.admits(watcher.refusedBytes, live)) {
                     watcher.reserve(live ? 0 : watcher.refusedBytes);
                     resumed.add(watcher);
                 }
@@ -344,7 +348,7 @@ final class ClientWatches implements WatchStream {
         /** Sets the room that is kept for its next response, so that only as many read history as have room. */
         void reserve(long bytes) {
             synchronized (ClientWatches.this) {
-                room.take(bytes - reservedBytes);
+                watchMemory.take(bytes - reservedBytes);
                 reservedBytes = bytes;
             }
         }
@@ -387,8 +391,8 @@ final class ClientWatches implements WatchStream {
             synchronized (ClientWatches.this) {
                 live |= batch.first() > createdRevision;
                 if (queueBytes > QUEUE_BYTES_MAX
-                        || !room.mayGrow(queueBytes, batch.bytes())
-                        || (batch.holders().get() == 0 && !room.admits(batch.bytes(), live))) {
+                        || !watchMemory.mayGrow(queueBytes, batch.bytes())
+                        || (batch.holders().get() == 0 && !watchMemory.admits(batch.bytes(), live))) {
                     pause(this, batch.bytes());
                     return false;
                 }

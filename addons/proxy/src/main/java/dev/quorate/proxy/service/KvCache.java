@@ -30,7 +30,7 @@ final class KvCache {
     private static final int SHARE_MAX = 16;
 
     private final long bytesMax;
-    private final MemoryShare.Account account;
+    private final MemoryShare.Reservation reservation;
     private final Map<KeyRange, Map<RangeRequest, RangeResponse>> responses = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<KeyRange> ranges = new HashSet<>(); // cached key ranges, without single keys
     private int count;
@@ -38,8 +38,8 @@ final class KvCache {
     private long compactRevision;
     private long writeRevision;
 
-    KvCache(long bytesMax, MemoryShare.Account account) {
-        this.account = account;
+    KvCache(long bytesMax, MemoryShare.Reservation reservation) {
+        this.reservation = reservation;
         this.bytesMax = bytesMax;
     }
 
@@ -82,7 +82,7 @@ final class KvCache {
         while (count > RESPONSES_MAX || bytes > bytesMax) {
             remove(oldest.next());
         }
-        account.set(bytes);
+        reservation.set(bytes);
     }
 
     private static long sizeOf(RangeRequest request, RangeResponse response) {
@@ -114,7 +114,7 @@ final class KvCache {
             count -= removed.size();
             removed.forEach((request, response) -> bytes -= sizeOf(request, response));
             ranges.remove(range);
-            account.set(bytes);
+            reservation.set(bytes);
         }
     }
 

@@ -42,7 +42,7 @@ final class Leasing {
     private final LongSupplier nanos;
     private final Namespace claims;
     private final long cacheBytesMax;
-    private final MemoryShare.Account account;
+    private final MemoryShare.Reservation reservation;
     private volatile @Nullable LeasingSession session;
 
     /**
@@ -53,7 +53,7 @@ final class Leasing {
      * @param nanos monotonic clock
      * @param prefix prefix of the claims; not empty
      * @param cacheBytesMax limit of the cached values
-     * @param account counts the cached values
+     * @param reservation counts the cached values
      */
     Leasing(
             Upstream upstream,
@@ -61,8 +61,8 @@ final class Leasing {
             LongSupplier nanos,
             Bytes prefix,
             long cacheBytesMax,
-            MemoryShare.Account account) {
-        this.account = account;
+            MemoryShare.Reservation reservation) {
+        this.reservation = reservation;
         this.upstream = upstream;
         this.timer = timer;
         this.nanos = nanos;
@@ -88,7 +88,7 @@ final class Leasing {
         upstream.leases(ANONYMOUS).grant(new LeaseGrantRequest(TTL_SECONDS, 0)).whenComplete((lease, failure) -> {
             if (failure == null) {
                 LeasingSession next =
-                        new LeasingSession(this, new ClaimCache(nanos, cacheBytesMax, account), lease, sentAtNanos);
+                        new LeasingSession(this, new ClaimCache(nanos, cacheBytesMax, reservation), lease, sentAtNanos);
                 session = next;
                 next.start();
                 LOG.atInfo()

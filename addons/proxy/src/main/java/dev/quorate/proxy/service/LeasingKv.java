@@ -30,8 +30,8 @@ import java.util.concurrent.CompletableFuture;
  */
 record LeasingKv(Leasing leasing, Kv kv, ResponseMemory memory, boolean readsCached) implements Kv {
     @Override
-    public Kv within(ResponseMemory account) {
-        return new LeasingKv(leasing, kv.within(account), account, readsCached);
+    public Kv within(ResponseMemory reservation) {
+        return new LeasingKv(leasing, kv.within(reservation), reservation, readsCached);
     }
 
     @Override

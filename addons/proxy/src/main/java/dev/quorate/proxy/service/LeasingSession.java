@@ -102,7 +102,7 @@ final class LeasingSession implements Upstream.Responses {
         return isValid() ? cache.get(key) : null;
     }
 
-    /** Reads the current value of a key from a member, and tries to claim the key. The account counts the value. */
+    /** Reads the current value of a key from a member, and tries to claim the key. The reservation counts the value. */
     CompletableFuture<RangeResponse> claim(Bytes key, ResponseMemory memory) {
         Kv counted = kv.within(memory);
         RangeRequest read = RangeRequest.of(key);

@@ -16,7 +16,7 @@ import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.platform.Metrics;
@@ -56,8 +56,8 @@ public final class ProxyCore implements ProxyServices {
             ProxyMetrics metrics,
             SharedWatches watches,
             Health health,
-            @Nullable Registry registry,
-            @Nullable Registration self,
+            @Nullable ProxyList registry,
+            @Nullable ProxyEntry self,
             Supplier<CompletableFuture<String>> memberMetrics,
             MemoryBudget memory) {}
 
@@ -93,22 +93,21 @@ public final class ProxyCore implements ProxyServices {
         MemoryShare caches = memory.share(MemoryBudget.Use.CACHES);
         long cacheBytes = caches.limitBytes() / (options.leasingPrefix().isEmpty() ? 1 : 2);
         // Ordered reads need the revision of a member, so nothing is cached for them.
-        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes, caches.account());
+        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes, caches.reservation());
         measured.watchCache(cache);
         Caller anonymous = Caller.client("", "", "");
         LeaderWatch leader = new LeaderWatch(members, timer);
         leader.connect();
-        Registration self =
-                options.address().isEmpty() ? null : new Registration(options.address(), options.hostName());
-        Registry registry = null;
+        ProxyEntry self = options.address().isEmpty() ? null : new ProxyEntry(options.address(), options.hostName());
+        ProxyList registry = null;
         if (self != null && !options.registryPrefix().isEmpty()) {
-            registry = new Registry(upstream, timer, options.registryPrefix(), self);
+            registry = new ProxyList(upstream, timer, options.registryPrefix(), self);
             registry.register(options.registryTtlSeconds());
         }
         Leasing leasing = null;
         if (!options.leasingPrefix().isEmpty()) {
             leasing = new Leasing(
-                    upstream, timer, nanos, Bytes.utf8(options.leasingPrefix()), cacheBytes, caches.account());
+                    upstream, timer, nanos, Bytes.utf8(options.leasingPrefix()), cacheBytes, caches.reservation());
             leasing.start();
         }
         Parts parts = new Parts(
@@ -117,7 +116,7 @@ public final class ProxyCore implements ProxyServices {
                 cache,
                 leasing,
                 measured,
-                new SharedWatches(upstream, timer, measured, new QueueRoom(memory)),
+                new SharedWatches(upstream, timer, measured, new WatchMemory(memory)),
                 new ClusterHealth(upstream.kv(anonymous), leader),
                 registry,
                 self,

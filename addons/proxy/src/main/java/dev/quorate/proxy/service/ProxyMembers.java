@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ProxyMembers(
         Cluster members,
-        @Nullable Registry registry,
-        @Nullable Registration self) implements Cluster {
+        @Nullable ProxyList registry,
+        @Nullable ProxyEntry self) implements Cluster {
     @Override
     public CompletableFuture<MemberListResponse> memberList(boolean linearizable) {
         if (self == null) {

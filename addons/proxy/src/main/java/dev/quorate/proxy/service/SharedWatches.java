@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.service;
 
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SharedWatches {
     private final Upstream upstream;
     private final Timer timer;
-    private final QueueRoom room;
+    private final WatchMemory watchMemory;
     private final ProxyMetrics metrics;
     private final Map<WatchTarget, WatchGroup> groups = new ConcurrentHashMap<>();
 
-    SharedWatches(Upstream upstream, Timer timer, ProxyMetrics metrics, QueueRoom room) {
-        this.room = room;
+    SharedWatches(Upstream upstream, Timer timer, ProxyMetrics metrics, WatchMemory watchMemory) {
+        this.watchMemory = watchMemory;
         this.upstream = upstream;
         this.timer = timer;
         this.metrics = metrics;
@@ -23,8 +23,8 @@ final class SharedWatches {
     }
 
     /** Returns the memory for the watchers and queues of all clients. */
-    QueueRoom room() {
-        return room;
+    WatchMemory watchMemory() {
+        return watchMemory;
     }
 
     /** Starts to pass events to a receiver. Does nothing if it is no longer open. */

@@ -7,7 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.MemoryBudget;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
@@ -24,7 +24,7 @@ class ClientWatchesTest {
     private final FakeTimer timer = new FakeTimer();
     private final MemoryBudget memory = new MemoryBudget(2000L << 20);
     private final SharedWatches shared =
-            new SharedWatches(member, timer, new ProxyMetrics(Metrics.NONE), new QueueRoom(memory));
+            new SharedWatches(member, timer, new ProxyMetrics(Metrics.NONE), new WatchMemory(memory));
 
     private ClientWatches client(String token) {
         Caller caller = Caller.client(token, "", "");
@@ -109,7 +109,7 @@ class ClientWatchesTest {
 
     @Test
     void smallEventsPassWhileLargeOnesFillTheQueues() {
-        shared.room().take(memory.share(MemoryBudget.Use.WATCHES).limitBytes() / 2);
+        shared.watchMemory().take(memory.share(MemoryBudget.Use.WATCHES).limitBytes() / 2);
         ClientWatches client = watching(REQUEST.from(5));
         member.watches.get(0).put(5, 10_000);
         member.watches.get(0).put(6, 10_000); // pauses the watcher

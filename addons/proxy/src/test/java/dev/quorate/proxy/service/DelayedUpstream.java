@@ -148,19 +148,19 @@ final class DelayedUpstream implements Timer, AutoCloseable {
         /** Whether the next watcher finds its revision compacted. */
         boolean compacted;
 
-        /** Account of the latest call of the key-value service. */
-        ResponseMemory lastAccount = ResponseMemory.UNLIMITED;
+        /** Reservation of the latest call of the key-value service. */
+        ResponseMemory lastReservation = ResponseMemory.UNLIMITED;
 
         Kv kv() {
             return kv(ResponseMemory.UNLIMITED);
         }
 
-        private Kv kv(ResponseMemory account) {
+        private Kv kv(ResponseMemory reservation) {
             return implement(Kv.class, (rpc, request) -> {
                 if (rpc.getName().equals("within")) {
                     return kv((ResponseMemory) request[0]);
                 }
-                lastAccount = account;
+                lastReservation = reservation;
                 return call(member.kv(), rpc, request);
             });
         }

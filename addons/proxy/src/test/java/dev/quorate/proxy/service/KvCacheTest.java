@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KvCacheTest {
-    private final KvCache cache = new KvCache(1 << 20, new MemoryShare(1 << 20).account());
+    private final KvCache cache = new KvCache(1 << 20, new MemoryShare(1 << 20).reservation());
 
     private static Bytes key(String text) {
         return Bytes.utf8(text);

@@ -49,7 +49,7 @@ class LeasingTest {
                 network::nanos,
                 DelayedUpstream.PREFIX,
                 CACHED_KEYS * 1100,
-                new MemoryShare(0).account());
+                new MemoryShare(0).reservation());
         leasing.start();
         network.advance(100);
         return leasing;
@@ -102,10 +102,10 @@ class LeasingTest {
     }
 
     @Test
-    void countsAClaimInTheAccountOfItsReader() {
-        ResponseMemory account = new ResponseMemory(new MemoryShare(1 << 20));
-        CompletableFuture<RangeResponse> read = reader.within(account).range(RangeRequest.of(KEY));
-        assertThat(readerLink.lastAccount).isSameAs(account);
+    void countsAClaimInTheReservationOfItsReader() {
+        ResponseMemory reservation = new ResponseMemory(new MemoryShare(1 << 20));
+        CompletableFuture<RangeResponse> read = reader.within(reservation).range(RangeRequest.of(KEY));
+        assertThat(readerLink.lastReservation).isSameAs(reservation);
         finish(read);
         assertThat(network.claims()).hasSize(1);
     }

@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
@@ -45,7 +45,7 @@ final class ChangeSearch implements AutoCloseable {
     private static final int EVENT_BYTES = 256;
 
     private final Watches watches;
-    private final QueueRoom room;
+    private final WatchMemory watchMemory;
     private final List<KeyRange> ranges;
 
     // Guarded by this object.
@@ -77,9 +77,9 @@ final class ChangeSearch implements AutoCloseable {
      */
     record Changes(long revision, List<Event> events) {}
 
-    ChangeSearch(Watches watches, QueueRoom room, List<KeyRange> ranges, long fromRevision) {
+    ChangeSearch(Watches watches, WatchMemory watchMemory, List<KeyRange> ranges, long fromRevision) {
         this.watches = watches;
-        this.room = room;
+        this.watchMemory = watchMemory;
         this.ranges = ranges;
         this.nextRevision = fromRevision;
     }
@@ -159,10 +159,10 @@ final class ChangeSearch implements AutoCloseable {
             return;
         }
         if (!found.containsKey(revision)) {
-            if (!found.isEmpty() && (found.size() >= REVISIONS_MAX || !room.mayGrow(held(), bytes))) {
+            if (!found.isEmpty() && (found.size() >= REVISIONS_MAX || !watchMemory.mayGrow(held(), bytes))) {
                 dropFrom(found.lastKey() < revision ? revision : found.higherKey(revision));
             }
-            if (found.isEmpty() && !room.admits(responseBytes, returnedAny)) {
+            if (found.isEmpty() && !watchMemory.admits(responseBytes, returnedAny)) {
                 dropFrom(revision);
             }
             if (revision >= droppedFrom) {
@@ -190,7 +190,7 @@ final class ChangeSearch implements AutoCloseable {
     private synchronized void hold(long bytes) {
         if (!closed) {
             heldBytes += bytes;
-            room.take(bytes);
+            watchMemory.take(bytes);
         }
     }
 
@@ -237,7 +237,7 @@ final class ChangeSearch implements AutoCloseable {
 
     private void resume() {
         synchronized (this) {
-            if (!closed && !room.hasRoom(returnedAny)) {
+            if (!closed && !watchMemory.hasRoom(returnedAny)) {
                 long millis = 1L + Math.floorMod(System.identityHashCode(this), PAUSE_MILLIS_MAX);
                 CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
                         .execute(this::resume);

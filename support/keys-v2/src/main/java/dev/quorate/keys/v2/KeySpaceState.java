@@ -3,7 +3,7 @@ package dev.quorate.keys.v2;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -17,7 +17,7 @@ public final class KeySpaceState {
     final MemoryShare listings;
 
     /** Memory of the changes that watches have found. */
-    final QueueRoom watchRoom;
+    final WatchMemory watchRoom;
 
     final AtomicInteger leaseCounter = new AtomicInteger();
 
@@ -37,15 +37,15 @@ public final class KeySpaceState {
      * @param memory counts listings and the changes of watches
      */
     public KeySpaceState(LongSupplier wallMillis, MemoryBudget memory) {
-        this(wallMillis, memory.share(MemoryBudget.Use.RESPONSES), new QueueRoom(memory));
+        this(wallMillis, memory.share(MemoryBudget.Use.RESPONSES), new WatchMemory(memory));
     }
 
     /** Creates the state with a share for listings, and a budget of its own for watches. */
     public KeySpaceState(LongSupplier wallMillis, MemoryShare listings) {
-        this(wallMillis, listings, new QueueRoom(MemoryBudget.ofJvm()));
+        this(wallMillis, listings, new WatchMemory(MemoryBudget.ofJvm()));
     }
 
-    private KeySpaceState(LongSupplier wallMillis, MemoryShare listings, QueueRoom watchRoom) {
+    private KeySpaceState(LongSupplier wallMillis, MemoryShare listings, WatchMemory watchRoom) {
         this.watchRoom = watchRoom;
         this.wallMillis = wallMillis;
         this.listings = listings;

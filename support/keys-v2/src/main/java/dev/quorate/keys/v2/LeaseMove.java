@@ -46,11 +46,11 @@ record LeaseMove(Delegate store, NodePath directory, long from, long to) {
                     .limit(BATCH - found.size())
                     .map(LeaseMove::withoutValue)
                     .forEach(found::add);
-            return found.size() < BATCH ? Pages.NEXT : Pages.END;
+            return found.size() < BATCH ? RangePager.NEXT : RangePager.END;
         };
-        return new Pages(store, directory.filesBelow(), revision, collect)
+        return new RangePager(store, directory.filesBelow(), revision, collect)
                 .read()
-                .thenCompose(files -> new Pages(store, directory.metadataBelow(), revision, collect).read())
+                .thenCompose(files -> new RangePager(store, directory.metadataBelow(), revision, collect).read())
                 .thenApply(all -> found);
     }
 

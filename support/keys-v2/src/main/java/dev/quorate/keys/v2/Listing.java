@@ -39,9 +39,9 @@ final class Listing {
     }
 
     CompletableFuture<List<Node>> read(long revision) {
-        return new Pages(store, directory.filesBelow(), revision, page -> add(page, 0, this::addFile))
+        return new RangePager(store, directory.filesBelow(), revision, page -> add(page, 0, this::addFile))
                 .read()
-                .thenCompose(read -> new Pages(
+                .thenCompose(read -> new RangePager(
                                 store,
                                 directory.metadataBelow(),
                                 revision,
@@ -55,7 +55,7 @@ final class Listing {
     private Bytes add(KeyValues page, int prefixLength, Consumer<KeyValue> addition) {
         page.forEach(addition);
         if (recursive) {
-            return Pages.NEXT;
+            return RangePager.NEXT;
         }
         Bytes last = page.get(page.size() - 1).key();
         int start = prefixLength + directory.filesBelow().key().length();
@@ -64,7 +64,7 @@ final class Listing {
                 return KeyRange.prefix(last.slice(0, i + 1)).end();
             }
         }
-        return Pages.NEXT;
+        return RangePager.NEXT;
     }
 
     private void addFile(KeyValue file) {

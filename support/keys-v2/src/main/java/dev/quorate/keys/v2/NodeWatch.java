@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.KeyRange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,12 +62,12 @@ public final class NodeWatch implements AutoCloseable {
     }
 
     static CompletableFuture<NodeWatch> open(
-            Delegate store, NodeLeases leases, QueueRoom room, Scope scope, long fromIndex) {
+            Delegate store, NodeLeases leases, WatchMemory watchMemory, Scope scope, long fromIndex) {
         Kv kv = store.kv();
         return kv.range(Place.revisionOnly()).thenCompose(now -> {
             long revision = now.header().revision();
             long from = fromIndex == 0 ? revision + 1 : fromIndex;
-            ChangeSearch search = new ChangeSearch(store.watches(), room, scope.ranges(from <= revision), from);
+            ChangeSearch search = new ChangeSearch(store.watches(), watchMemory, scope.ranges(from <= revision), from);
             NodeWatch watch = new NodeWatch(search, new EventReader(store, leases, scope), revision);
             if (from > revision) {
                 return CompletableFuture.completedFuture(watch);

@@ -469,9 +469,9 @@ class KeySpaceTest {
             put("/big/" + i, "x".repeat(600_000));
         }
         List<Integer> sizes = new ArrayList<>();
-        new Pages(store, NodePath.of("/big").filesBelow(), 0, page -> {
+        new RangePager(store, NodePath.of("/big").filesBelow(), 0, page -> {
                     sizes.add(page.size());
-                    return Pages.NEXT;
+                    return RangePager.NEXT;
                 })
                 .read()
                 .join();

@@ -79,7 +79,7 @@ class AbstractPeerTransportTest {
         @Override
         protected long writeQueued() {
             long bytes = 0;
-            for (Outbox queue : List.of(urgent(), bulk())) {
+            for (PeerQueue queue : List.of(urgent(), bulk())) {
                 for (OutboundMessage next = connected ? queue.poll() : null; next != null; next = queue.poll()) {
                     sent.add(next);
                     bytes += next.size();
@@ -184,7 +184,7 @@ class AbstractPeerTransportTest {
         transport.start(receiver);
         transport.addPeer(2, URLS);
         TestPeer peer = transport.peer(2);
-        for (int i = 0; i < Outbox.MESSAGES_MAX + 10; i++) {
+        for (int i = 0; i < PeerQueue.MESSAGES_MAX + 10; i++) {
             transport.send(List.of(heartbeat(2)));
         }
         assertThat(receiver.unreachable).containsExactly(2L);

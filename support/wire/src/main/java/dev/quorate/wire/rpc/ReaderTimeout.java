@@ -25,7 +25,7 @@ public final class ReaderTimeout {
     /**
      * Creates a timeout that does not run yet.
      *
-     * @param memory account of the call
+     * @param memory reservation of the call
      * @param inOneSecond schedules a task on the event loop
      * @param expired ends the call
      */

@@ -10,6 +10,6 @@ import org.apiguardian.api.API;
 @FunctionalInterface
 @API(status = API.Status.INTERNAL)
 public interface ServiceCall<Q, A> {
-    /** Calls the service. A method whose response can be large passes the account of the call on. */
+    /** Calls the service. A method whose response can be large passes the reservation of the call on. */
     CompletableFuture<A> apply(Services services, Q request, ResponseMemory memory);
 }

@@ -27,7 +27,7 @@ public record UnaryRpc<Q, A>(Method<Q, A> method, ServiceCall<Q, A> service, Fun
      *
      * @param services services with the permissions of the caller
      * @param request the encoded request
-     * @param memory account of the call
+     * @param memory reservation of the call
      * @return the response. Fails with {@link dev.quorate.api.error.EtcdException} for expected outcomes
      * @throws dev.quorate.api.bytes.MalformedProtoException if the request is malformed
      */
@@ -36,7 +36,7 @@ public record UnaryRpc<Q, A>(Method<Q, A> method, ServiceCall<Q, A> service, Fun
     }
 
     /**
-     * Encodes a response, and counts it in the account of its call.
+     * Encodes a response, and counts it in the reservation of its call.
      *
      * @return the encoded message, whose length fits an {@code int}
      * @throws EtcdException if the response cannot be sent

@@ -49,7 +49,7 @@ final class CallAdmission {
         this.requests = new RawMarshaller(messageBytesMax);
     }
 
-    /** Opens the account for the response of a call. */
+    /** Opens the reservation for the response of a call. */
     ResponseMemory openResponse() {
         return new ResponseMemory(responses);
     }

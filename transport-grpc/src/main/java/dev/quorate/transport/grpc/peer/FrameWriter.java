@@ -7,7 +7,7 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.transport.peer.EntryBlock;
 import dev.quorate.transport.peer.OutboundMessage;
-import dev.quorate.transport.peer.Outbox;
+import dev.quorate.transport.peer.PeerQueue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +44,8 @@ final class FrameWriter {
         }
     };
 
-    private final Outbox urgent;
-    private final Outbox bulk;
+    private final PeerQueue urgent;
+    private final PeerQueue bulk;
     private @Nullable Bytes splitHead; // fields of the message that is being sent in parts, without its entries
     private Bytes splitEntries = Bytes.EMPTY;
     private int splitPosition; // number of bytes sent, over both
@@ -53,7 +53,7 @@ final class FrameWriter {
     private int chunkBytes;
     private ProtoWriter lastChunk = new ProtoWriter();
 
-    FrameWriter(Outbox urgent, Outbox bulk) {
+    FrameWriter(PeerQueue urgent, PeerQueue bulk) {
         this.urgent = urgent;
         this.bulk = bulk;
     }

@@ -14,7 +14,7 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.transport.peer.EntryBlock;
 import dev.quorate.transport.peer.OutboundMessage;
-import dev.quorate.transport.peer.Outbox;
+import dev.quorate.transport.peer.PeerQueue;
 import dev.quorate.wire.peer.Frame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 class FrameCodecTest {
     private static final long SEED = Long.getLong("quorate.seed", 20261126);
 
-    private final Outbox urgent = new Outbox();
-    private final Outbox bulk = new Outbox();
+    private final PeerQueue urgent = new PeerQueue();
+    private final PeerQueue bulk = new PeerQueue();
     private final FrameWriter writer = new FrameWriter(urgent, bulk);
     private final List<Message> received = new ArrayList<>();
     private final List<Long> pings = new ArrayList<>();
@@ -76,7 +76,7 @@ class FrameCodecTest {
     private void offer(Message message) {
         EntryBlock entries =
                 message.entries().isEmpty() ? null : new EntryBlock(message.entries(), FrameWriter.FRAMING);
-        Outbox queue = message.type() == MessageType.APPEND ? bulk : urgent;
+        PeerQueue queue = message.type() == MessageType.APPEND ? bulk : urgent;
         assertThat(queue.offer(new OutboundMessage(message, entries))).isTrue();
     }
 

@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.transport.http.route.Body;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ final class JsonValues {
     private final Executor loop;
     private CompletableFuture<Bytes> result = CompletableFuture.completedFuture(Bytes.EMPTY);
     private Bytes unread = Bytes.EMPTY;
-    private @Nullable RequestRoom room;
+    private @Nullable HttpReservation reservation;
 
     /** Completes when there is room to read on. */
     private CompletableFuture<Void> admitted = CompletableFuture.completedFuture(null);
@@ -125,8 +125,8 @@ final class JsonValues {
         } else if (current.isComplete()) {
             value = null;
             statedBytes = 0;
-            if (room != null) {
-                room.unfinished(false);
+            if (reservation != null) {
+                reservation.unfinished(false);
             }
             result.complete(current.text());
         } else {
@@ -135,15 +135,15 @@ final class JsonValues {
     }
 
     private void count(PartialValue current, int arrivedBytes) {
-        boolean first = room == null;
-        RequestRoom own = room();
+        boolean first = reservation == null;
+        HttpReservation own = reservation();
         if (first) {
             own.unfinished(true);
             limitTime(result);
         }
         own.arrived(arrivedBytes);
         if ((anonymous != null && !budget.admitsAnonymous()) || !own.cover(current.budgetBytes())) {
-            throw RequestRoom.refusal();
+            throw HttpReservation.refusal();
         }
         if (first) {
             long expected = Math.min(statedBytes, anonymous == null ? bytesMax : RequestBudget.SHORT_BYTES);
@@ -151,16 +151,16 @@ final class JsonValues {
         }
     }
 
-    private RequestRoom room() {
-        if (room == null) {
+    private HttpReservation reservation() {
+        if (reservation == null) {
             CompletableFuture<Bytes> pending = result;
-            room = budget.room(loop, () -> {
+            reservation = budget.reservation(loop, () -> {
                 if (!pending.isDone()) {
-                    fail(RequestRoom.refusal());
+                    fail(HttpReservation.refusal());
                 }
             });
         }
-        return room;
+        return reservation;
     }
 
     private void limitTime(CompletableFuture<Bytes> pending) {
@@ -169,7 +169,7 @@ final class JsonValues {
                 .whenCompleteAsync(
                         (text, failure) -> {
                             if (!pending.isDone() && !admitted.isDone()) {
-                                fail(RequestRoom.refusal()); // the server has stopped the client
+                                fail(HttpReservation.refusal()); // the server has stopped the client
                             } else if (!pending.isDone()) {
                                 fail(new EtcdException(
                                         StatusCode.DEADLINE_EXCEEDED,
@@ -204,17 +204,17 @@ final class JsonValues {
      * @throws EtcdException {@code RESOURCE_EXHAUSTED} if there is no room
      */
     Bytes keep(Bytes message) {
-        if (!room().resize(message.length())) {
-            throw RequestRoom.refusal();
+        if (!reservation().resize(message.length())) {
+            throw HttpReservation.refusal();
         }
         return message;
     }
 
     /** Returns the memory of the last value. May be called on any thread before the next read. */
     void release() {
-        if (room != null) {
-            room.close();
-            room = null;
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
         }
     }
 }

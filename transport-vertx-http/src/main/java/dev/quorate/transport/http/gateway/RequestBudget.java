@@ -3,7 +3,7 @@ package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -24,9 +24,9 @@ record RequestBudget(MemoryBudget memory, Duration timeMax) {
         this(memory, Duration.ofSeconds(30));
     }
 
-    /** Returns an empty room for a value. */
-    RequestRoom room(Executor loop, Runnable onDisplaced) {
-        return new RequestRoom(memory.requests(), loop, onDisplaced);
+    /** Returns an empty reservation for a value. */
+    HttpReservation reservation(Executor loop, Runnable onDisplaced) {
+        return new HttpReservation(memory.requests(), loop, onDisplaced);
     }
 
     /** Returns whether a caller without a user may send a value in several pieces. The rest is for users. */

@@ -9,7 +9,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.transport.http.route.Body;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import dev.quorate.wire.etcdserverpb.TxnRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,7 +175,7 @@ class JsonValuesTest {
     @Test
     void refusesValueThatHasWaitedForRoomUntilItsTimeIsUp() throws InterruptedException {
         RequestBudget budget = new RequestBudget(new MemoryBudget(256 << 20), Duration.ofMillis(1));
-        RequestRoom other = budget.room(Runnable::run, () -> {});
+        HttpReservation other = budget.reservation(Runnable::run, () -> {});
         assertThat(other.resize(64 << 20)).isTrue();
         Bytes text = Bytes.wrap(Mutations.bytes("\"" + "v".repeat(1 << 20) + "\""));
         BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();

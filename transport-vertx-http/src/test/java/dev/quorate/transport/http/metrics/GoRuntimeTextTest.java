@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class GoRuntimeTextTest {
-    private final Registry metrics = new Registry();
+    private final MetricRegistry metrics = new MetricRegistry();
 
     /** Fails if a series appears twice. */
     private Map<String, Double> scrape() {

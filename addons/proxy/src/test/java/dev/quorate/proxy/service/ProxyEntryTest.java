@@ -6,20 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-class RegistrationTest {
+class ProxyEntryTest {
     private static final String ENTRY =
             "{\"Op\":0,\"Addr\":\"127.0.0.1:23790\",\"Metadata\":\"{\\\"name\\\":\\\"host\\\"}\"}";
 
     @Test
     void hasTheFormatOfEtcd() throws IOException {
-        Registration proxy = new Registration("127.0.0.1:23790", "host");
+        ProxyEntry proxy = new ProxyEntry("127.0.0.1:23790", "host");
         assertThat(proxy.encode()).isEqualTo(ENTRY);
-        assertThat(Registration.decode(ENTRY)).isEqualTo(proxy);
+        assertThat(ProxyEntry.decode(ENTRY)).isEqualTo(proxy);
     }
 
     @Test
     void acceptsEntriesOfOtherServices() throws IOException {
-        assertThat(Registration.decode("{\"Addr\":\"a:1\",\"Metadata\":{\"weight\":[1]}}"))
-                .isEqualTo(new Registration("a:1", ""));
+        assertThat(ProxyEntry.decode("{\"Addr\":\"a:1\",\"Metadata\":{\"weight\":[1]}}"))
+                .isEqualTo(new ProxyEntry("a:1", ""));
     }
 }

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Watcher with its own watch stream. Passes the responses to a consumer, one at a time and in order. Thread-safe. */
-final class Subscription implements AutoCloseable {
+final class SingleWatch implements AutoCloseable {
     private final Consumer<WatchResponse> consumer;
     private @Nullable WatchStream stream;
     private boolean draining;
     private boolean pollAgain;
     private boolean closed;
 
-    private Subscription(Consumer<WatchResponse> consumer) {
+    private SingleWatch(Consumer<WatchResponse> consumer) {
         this.consumer = consumer;
     }
 
@@ -26,21 +26,21 @@ final class Subscription implements AutoCloseable {
      * @param watches watch service
      * @param request keys and start revision
      * @param consumer receives each response, on a thread of the member
-     * @param opened receives the subscription before the first response
+     * @param opened receives the watch before the first response
      */
     static void open(
             Watches watches,
             WatchCreateRequest request,
             Consumer<WatchResponse> consumer,
-            Consumer<Subscription> opened) {
-        Subscription subscription = new Subscription(consumer);
-        WatchStream stream = watches.open(subscription::drain);
-        synchronized (subscription) {
-            subscription.stream = stream;
+            Consumer<SingleWatch> opened) {
+        SingleWatch watch = new SingleWatch(consumer);
+        WatchStream stream = watches.open(watch::drain);
+        synchronized (watch) {
+            watch.stream = stream;
         }
-        opened.accept(subscription);
+        opened.accept(watch);
         stream.create(request);
-        subscription.drain();
+        watch.drain();
     }
 
     private void drain() {

@@ -13,13 +13,13 @@ import java.util.List;
  * <p>This includes messages of this member to itself: a leader counts its own log, and a candidate its own vote, only
  * once they are durable.
  */
-final class Outbox {
+final class OutgoingMessages {
     private final NodeState state;
     private List<Message> messages = new ArrayList<>();
     private List<Message> afterAppend = new ArrayList<>();
     private List<Ready.ReadState> readStates = new ArrayList<>();
 
-    Outbox(NodeState state) {
+    OutgoingMessages(NodeState state) {
         this.state = state;
     }
 

@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * therefore keeps the counters and writes their text itself. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class Registry implements Metrics {
+public final class MetricRegistry implements Metrics {
     private final ConcurrentSkipListMap<String, Family> families = new ConcurrentSkipListMap<>();
     private final Queue<Runnable> pending = new ConcurrentLinkedQueue<>();
     private final AtomicInteger scraping = new AtomicInteger();
@@ -25,7 +25,7 @@ public final class Registry implements Metrics {
     private final GoRuntimeText runtime = new GoRuntimeText();
 
     /** Creates a registry with the metrics of the process. */
-    public Registry() {
+    public MetricRegistry() {
         beforeFirstRead(() -> FileDescriptors.register(this));
         gauge("promhttp_metric_handler_requests_in_flight", "Current number of scrapes being served.", scraping::get);
         for (String code : List.of("200", "500", "503")) {

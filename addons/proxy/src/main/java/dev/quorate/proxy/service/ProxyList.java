@@ -22,15 +22,15 @@ import org.slf4j.Logger;
  * List of the proxies of a cluster, in keys below a prefix that they share. The entry of this proxy has a lease, so it
  * disappears with the proxy. Thread-safe.
  */
-final class Registry {
-    private static final Logger LOG = Logs.of(Registry.class);
+final class ProxyList {
+    private static final Logger LOG = Logs.of(ProxyList.class);
     private static final long RETRY_MILLIS = 1000;
 
     private final Kv kv;
     private final Leases leases;
     private final Timer timer;
     private final String prefix;
-    private final Registration self;
+    private final ProxyEntry self;
 
     /**
      * Creates the list.
@@ -40,7 +40,7 @@ final class Registry {
      * @param prefix prefix of the keys, without a trailing slash
      * @param self entry of this proxy
      */
-    Registry(Upstream upstream, Timer timer, String prefix, Registration self) {
+    ProxyList(Upstream upstream, Timer timer, String prefix, ProxyEntry self) {
         Caller caller = Caller.client("", "", "");
         this.kv = upstream.kv(caller);
         this.leases = upstream.leases(caller);
@@ -92,7 +92,7 @@ final class Registry {
             List<Member> members = new ArrayList<>();
             response.kvs().forEach(entry -> {
                 try {
-                    Registration proxy = Registration.decode(entry.value().toUtf8());
+                    ProxyEntry proxy = ProxyEntry.decode(entry.value().toUtf8());
                     members.add(new Member(0, proxy.name(), List.of(), List.of(proxy.address()), false));
                 } catch (IOException e) {
                     LOG.atWarn()

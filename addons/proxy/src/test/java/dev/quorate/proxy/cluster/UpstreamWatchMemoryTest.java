@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class WatchIntakeTest {
+class UpstreamWatchMemoryTest {
     private static final int LARGE_BYTES = 1 << 20;
 
     private final MemoryShare share = new MemoryShare(LARGE_BYTES);
-    private final WatchIntake intake = new WatchIntake(share, Runnable::run);
+    private final UpstreamWatchMemory watchMemory = new UpstreamWatchMemory(share, Runnable::run);
     private final List<Stream> holders = new ArrayList<>();
 
-    private static final class Stream implements WatchIntake.Stream {
+    private static final class Stream implements UpstreamWatchMemory.Stream {
         private final boolean live;
         private boolean opened;
 
@@ -37,15 +37,15 @@ class WatchIntakeTest {
 
     @BeforeEach
     void takeAllTurns() {
-        for (int i = 0; i < WatchIntake.TURNS; i++) {
-            holders.add(new Stream(i >= WatchIntake.HISTORY_TURNS));
-            assertThat(intake.admit(holders.get(i), LARGE_BYTES)).isTrue();
+        for (int i = 0; i < UpstreamWatchMemory.TURNS; i++) {
+            holders.add(new Stream(i >= UpstreamWatchMemory.HISTORY_TURNS));
+            assertThat(watchMemory.admit(holders.get(i), LARGE_BYTES)).isTrue();
         }
     }
 
     private Stream refused(boolean live) {
         Stream stream = new Stream(live);
-        assertThat(intake.admit(stream, LARGE_BYTES)).isFalse();
+        assertThat(watchMemory.admit(stream, LARGE_BYTES)).isFalse();
         return stream;
     }
 
@@ -54,10 +54,10 @@ class WatchIntakeTest {
         Stream history = refused(false);
         Stream canceled = refused(true);
         Stream live = refused(true);
-        intake.release(canceled);
-        intake.release(holders.get(0));
+        watchMemory.release(canceled);
+        watchMemory.release(holders.get(0));
         assertThat(List.of(history.opened, canceled.opened, live.opened)).containsExactly(false, false, true);
-        holders.forEach(intake::release);
+        holders.forEach(watchMemory::release);
         assertThat(history.opened).isTrue();
         assertThat(share.usedBytes()).isZero();
     }
@@ -65,9 +65,9 @@ class WatchIntakeTest {
     @Test
     void endsTheTurnsOfAMemberThatHangs() {
         Stream waiting = refused(false);
-        for (int i = 0; i <= WatchIntake.SILENT_TICKS_MAX; i++) {
+        for (int i = 0; i <= UpstreamWatchMemory.SILENT_TICKS_MAX; i++) {
             assertThat(waiting.opened).isFalse();
-            intake.tick();
+            watchMemory.tick();
         }
         assertThat(waiting.opened).isTrue();
     }

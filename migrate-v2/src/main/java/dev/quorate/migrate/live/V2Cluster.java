@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each event needs a request of its own: a stream that begins in the past has only its first event. Source: etcd
  * v3.4.45, {@code etcdserver/api/v2store/watcher_hub.go}.
  */
-final class V2Source {
+final class V2Cluster {
     private static final JsonFactory JSON = new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -42,7 +42,7 @@ final class V2Source {
     private final V2Client client;
     private volatile @Nullable String cluster;
 
-    V2Source(List<URI> endpoints) {
+    V2Cluster(List<URI> endpoints) {
         this.client = new V2Client(endpoints, null, null);
     }
 

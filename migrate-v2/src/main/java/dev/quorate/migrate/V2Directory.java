@@ -15,7 +15,7 @@ import java.nio.file.Path;
  * Data directory to migrate. It is one of etcd 3.5 or earlier, or one that a later server has taken over. Such a server
  * writes snapshots with an empty v2 store, so the v2 data is then in older files, until the server deletes them.
  */
-record V2Source(Path data, Path log) {
+record V2Directory(Path data, Path log) {
     /** Returns whether a migration was interrupted after its commit. The next start completes it. */
     boolean isBeingReplaced() {
         return !Files.exists(data.resolve("member"))

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class QueueRoom {
+public final class WatchMemory {
     /** Size up to which a response always fits into an empty queue or {@link Outbox}. */
     public static final int TINY_BYTES = 2 << 10;
 
@@ -25,8 +25,8 @@ public final class QueueRoom {
     private final long eighthBytes;
     private final AtomicLong heldBytes = new AtomicLong();
 
-    /** Creates the room within a budget. */
-    public QueueRoom(MemoryBudget budget) {
+    /** Uses the shares of a budget for watches and for connections. */
+    public WatchMemory(MemoryBudget budget) {
         share = budget.share(MemoryBudget.Use.WATCHES);
         connections = budget.share(MemoryBudget.Use.CONNECTIONS);
         eighthBytes = share.limitBytes() / 8;

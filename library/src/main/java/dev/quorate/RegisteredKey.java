@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /** A key that exists while its client lives. */
-final class Registration implements Subscription {
+final class RegisteredKey implements Subscription {
     private final Tenure tenure;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletionStage<Void> ended;
 
-    private Registration(Tenure tenure, StandingClaim claim) {
+    private RegisteredKey(Tenure tenure, StandingClaim claim) {
         this.tenure = tenure;
         ended = tenure.forUser(over);
         tenure.endWith(claim, over);
@@ -30,7 +30,7 @@ final class Registration implements Subscription {
         StandingClaim claim = tenure.claims.register(context.services(), key, value);
         try {
             context.await(claim.entered(), context.client().limitNanos);
-            return new Registration(tenure, claim);
+            return new RegisteredKey(tenure, claim);
         } catch (InterruptedException e) {
             tenure.end(0);
             throw Context.interrupted(e, true);

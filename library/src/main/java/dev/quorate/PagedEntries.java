@@ -12,7 +12,7 @@ import java.util.Spliterators;
 import java.util.function.Consumer;
 
 /** The entries of a range at one revision. Reads the first page at once, and each other one when it is needed. */
-final class Pages extends Spliterators.AbstractSpliterator<Entry> {
+final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final Context context;
@@ -23,7 +23,7 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
     private int next;
     private boolean more;
 
-    Pages(Context context, KeyRange range) {
+    PagedEntries(Context context, KeyRange range) {
         super(Long.MAX_VALUE, ORDERED | DISTINCT | NONNULL | IMMUTABLE);
         this.context = context;
         rest = range;

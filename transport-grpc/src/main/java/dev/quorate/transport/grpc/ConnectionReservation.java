@@ -6,10 +6,10 @@ import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.channel.Channel;
 
 /** Memory of bytes that belong to no request yet. If it is displaced, their connection is closed. */
-final class ConnectionClaim extends RequestMemory.Claim {
+final class ConnectionReservation extends RequestMemory.Reservation {
     private final Channel connection;
 
-    ConnectionClaim(RequestMemory memory, Channel connection) {
+    ConnectionReservation(RequestMemory memory, Channel connection) {
         super(memory);
         this.connection = connection;
         unfinished(true);

@@ -8,8 +8,8 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import org.junit.jupiter.api.Test;
 
-class OutboxTest {
-    private final Outbox outbox = new Outbox();
+class PeerQueueTest {
+    private final PeerQueue outbox = new PeerQueue();
 
     private static OutboundMessage message(int bytes) {
         Message message = Message.of(MessageType.HEARTBEAT)
@@ -33,7 +33,7 @@ class OutboxTest {
 
     @Test
     void limitsTheNumberOfMessages() {
-        for (int i = 0; i < Outbox.MESSAGES_MAX; i++) {
+        for (int i = 0; i < PeerQueue.MESSAGES_MAX; i++) {
             assertThat(outbox.offer(message(0))).isTrue();
         }
         assertThat(outbox.offer(message(0))).isFalse();
@@ -43,7 +43,7 @@ class OutboxTest {
 
     @Test
     void limitsTheBytesButAcceptsASingleLargeMessage() {
-        OutboundMessage large = message((int) Outbox.BYTES_MAX + 1);
+        OutboundMessage large = message((int) PeerQueue.BYTES_MAX + 1);
         assertThat(outbox.offer(large)).isTrue();
         assertThat(outbox.offer(message(0))).isFalse();
         outbox.clear();

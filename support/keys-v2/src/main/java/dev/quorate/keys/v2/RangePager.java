@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a range page by page. Not thread-safe, but may be passed between threads. */
-final class Pages {
+final class RangePager {
     /** Continue after the last key of the page. */
     static final Bytes NEXT = Bytes.EMPTY;
 
@@ -36,7 +36,7 @@ final class Pages {
      * @param revision revision to read at; 0 for the current one of each page
      * @param consumer receives each page, and returns the key to continue from, {@link #NEXT} or {@link #END}
      */
-    Pages(Delegate store, KeyRange range, long revision, Function<KeyValues, Bytes> consumer) {
+    RangePager(Delegate store, KeyRange range, long revision, Function<KeyValues, Bytes> consumer) {
         this.store = store;
         this.start = range.key();
         this.end = range.end();

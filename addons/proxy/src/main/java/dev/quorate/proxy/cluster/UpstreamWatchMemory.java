@@ -2,7 +2,7 @@
 package dev.quorate.proxy.cluster;
 
 import dev.quorate.api.memory.MemoryShare;
-import dev.quorate.api.memory.QueueRoom;
+import dev.quorate.api.memory.WatchMemory;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
  * whose response does not fit is closed. It is opened again when it has a <em>turn</em>, with which it receives one
  * response of any size. Thread-safe.
  */
-final class WatchIntake {
+final class UpstreamWatchMemory {
     static final int TURNS = 4;
 
     /** Streams that read history leave the other turns to live ones. */
@@ -42,11 +42,11 @@ final class WatchIntake {
     private long arrivingBytes;
 
     /**
-     * Creates an empty intake.
+     * Starts without responses.
      *
      * @param executor opens streams again, outside all locks
      */
-    WatchIntake(MemoryShare share, Executor executor) {
+    UpstreamWatchMemory(MemoryShare share, Executor executor) {
         this.share = share;
         this.executor = executor;
     }
@@ -57,7 +57,7 @@ final class WatchIntake {
         arrivingBytes += bytes;
         share.take(bytes);
         long ceilingBytes = share.limitBytes() / (responseBytes > MemoryShare.SMALL_BYTES ? 8 : 4);
-        boolean fits = responseBytes <= QueueRoom.TINY_BYTES || arrivingBytes <= ceilingBytes;
+        boolean fits = responseBytes <= WatchMemory.TINY_BYTES || arrivingBytes <= ceilingBytes;
         if (turns.containsKey(stream) || (!fits && hasTurnFor(stream.isLive()))) {
             turns.put(stream, 0);
         } else if (!fits) {

@@ -2,7 +2,7 @@
 package dev.quorate.transport.http;
 
 import dev.quorate.api.memory.RequestMemory;
-import dev.quorate.transport.http.route.RequestRoom;
+import dev.quorate.transport.http.route.HttpReservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Vert.x gets HTTP/1 in short slices, because it decodes all that it gets, also pipelined requests, and limits its
  * queues by the number of pieces. Confined to the event loop of Vert.x, except for {@link #sent}.
  */
-final class Inflow extends ChannelDuplexHandler {
+final class RelayMemory extends ChannelDuplexHandler {
     static final int SLICE_BYTES = 2 << 10;
 
     /** Memory of a decoded header beside its text. */
@@ -49,7 +49,7 @@ final class Inflow extends ChannelDuplexHandler {
     private int longHeadBytes;
 
     // Guarded by this.
-    private @Nullable RequestRoom room;
+    private @Nullable HttpReservation reservation;
     private long unreadBytes;
     private long decoderBytes;
     private boolean closed;
@@ -59,7 +59,7 @@ final class Inflow extends ChannelDuplexHandler {
      *
      * @param acknowledge called with the number of bytes that Vert.x has got
      */
-    Inflow(Channel channel, RequestMemory memory, boolean http1, LongConsumer acknowledge) {
+    RelayMemory(Channel channel, RequestMemory memory, boolean http1, LongConsumer acknowledge) {
         this.channel = channel;
         this.memory = memory;
         this.http1 = http1;
@@ -76,16 +76,16 @@ final class Inflow extends ChannelDuplexHandler {
     private boolean count() {
         long bytes = unreadBytes + decoderBytes;
         if (closed || bytes == 0) {
-            if (room != null) {
-                room.close();
-                room = null;
+            if (reservation != null) {
+                reservation.close();
+                reservation = null;
             }
             return !closed;
         }
-        if (room == null) {
-            room = new RequestRoom(memory, channel.eventLoop(), this::abort);
+        if (reservation == null) {
+            reservation = new HttpReservation(memory, channel.eventLoop(), this::abort);
         }
-        return room.resize(bytes);
+        return reservation.resize(bytes);
     }
 
     private synchronized boolean fed(long bytes, long inDecoder) {
@@ -94,10 +94,10 @@ final class Inflow extends ChannelDuplexHandler {
         boolean wasLarge = decoderBytes > RequestMemory.MEDIUM_BYTES;
         decoderBytes = inDecoder;
         boolean fits = count();
-        if (room != null && wasLarge && headBytes > 0) {
-            room.arrived(bytes);
-        } else if (room != null && changes) {
-            room.unfinished(inDecoder > 0);
+        if (reservation != null && wasLarge && headBytes > 0) {
+            reservation.arrived(bytes);
+        } else if (reservation != null && changes) {
+            reservation.unfinished(inDecoder > 0);
         }
         return fits;
     }

@@ -9,22 +9,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apiguardian.api.API;
 
-/** Memory of a part of an HTTP request. Not thread-safe, but may be passed between threads. */
+/**
+ * Reservation in the share for requests, for the head, the body or one message of an HTTP request. Not thread-safe, but
+ * may be passed between threads.
+ */
 @API(status = API.Status.INTERNAL)
-public final class RequestRoom extends RequestMemory.Claim {
+public final class HttpReservation extends RequestMemory.Reservation {
     private final Executor loop;
     private final Runnable onDisplaced;
     private final CompletableFuture<Void> granted = new CompletableFuture<>();
     private long heldBytes;
 
     /**
-     * Creates an empty room.
+     * Creates an empty reservation.
      *
      * @param memory memory of all requests
      * @param loop runs the callbacks
-     * @param onDisplaced ends the request, after it has lost its room to another one
+     * @param onDisplaced ends the request, after it has lost its reservation to another one
      */
-    public RequestRoom(RequestMemory memory, Executor loop, Runnable onDisplaced) {
+    public HttpReservation(RequestMemory memory, Executor loop, Runnable onDisplaced) {
         super(memory);
         this.loop = loop;
         this.onDisplaced = onDisplaced;
@@ -38,7 +41,7 @@ public final class RequestRoom extends RequestMemory.Claim {
     /**
      * Queues for the memory that a large body will need. Called at most once.
      *
-     * @return completes when the body may be read, and never if the room is closed before
+     * @return completes when the body may be read, and never if the reservation is closed before
      */
     public CompletableFuture<Void> expect(long totalBytes) {
         if (totalBytes <= Math.max(heldBytes, RequestMemory.MEDIUM_BYTES)) {

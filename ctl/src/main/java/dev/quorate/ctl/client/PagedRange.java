@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * before 3.7, the gRPC proxy), each page has as many keys as the size of the previous page suggests.
  */
 @API(status = API.Status.INTERNAL)
-public final class Pages {
+public final class PagedRange {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long PAGE_KEYS_MAX = 1000;
 
@@ -43,7 +43,7 @@ public final class Pages {
      * @param range keys to read; not a single key
      * @param keysOnly whether to omit the values
      */
-    public Pages(Client client, KeyRange range, boolean keysOnly) {
+    public PagedRange(Client client, KeyRange range, boolean keysOnly) {
         RangeResponse counted =
                 client.range(RangeRequest.builder(range).countOnly(true).build());
         this.client = client;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Bounded queue of messages to one peer. The bound limits the memory that a slow peer can occupy. Thread-safe. */
 @API(status = API.Status.INTERNAL)
-public final class Outbox {
+public final class PeerQueue {
     /** As in etcd. More than a follower may have in flight. */
     static final int MESSAGES_MAX = 4096;
 
@@ -18,7 +18,7 @@ public final class Outbox {
     private long bytes;
 
     /** Creates an empty queue. */
-    public Outbox() {}
+    public PeerQueue() {}
 
     /**
      * Appends a message.

@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * @param name host name of the proxy
  */
-record Registration(String address, String name) {
+record ProxyEntry(String address, String name) {
     private static final JsonFactory JSON = new JsonFactory();
 
     String encode() {
@@ -48,10 +48,10 @@ record Registration(String address, String name) {
      *
      * @throws IOException if the text is malformed
      */
-    static Registration decode(String text) throws IOException {
+    static ProxyEntry decode(String text) throws IOException {
         Map<String, String> entry = fields(text);
         String metadata = entry.getOrDefault("Metadata", "");
-        return new Registration(
+        return new ProxyEntry(
                 entry.getOrDefault("Addr", ""),
                 metadata.startsWith("{") ? fields(metadata).getOrDefault("name", "") : "");
     }
