@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.tests.proxy;
+package dev.quorate.dist.proxy;
 
 import dev.quorate.api.discovery.ClusterDiscovery;
 import dev.quorate.api.discovery.ServiceEndpoint;

@@ -2,9 +2,9 @@
 /**
  * The commands {@code gateway} and {@code grpc-proxy}: their flags and their start.
  *
- * <p>Starting points: {@link dev.quorate.tests.proxy.ProxyCommands}.
+ * <p>Starting points: {@link dev.quorate.dist.proxy.ProxyCommands}.
  */
 @NullMarked
-package dev.quorate.tests.proxy;
+package dev.quorate.dist.proxy;
 
 import org.jspecify.annotations.NullMarked;
