@@ -140,6 +140,31 @@ class LostDirectoryTest {
         assertRefused(() -> launch("b", "lost again", "existing"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "grpc"})
+    void refusesAnEmptyMemberWhosePeerWasReplaced(String kind) {
+        transport = kind;
+        EmbeddedMember a = launch("a");
+        EmbeddedMember b = launch("b");
+        CompletableFuture.allOf(a.ready(), b.ready()).join();
+        put(a.client(), "invoice");
+        for (Member member : a.cluster().memberList(true).join().members()) {
+            if (member.name().equals("c")) {
+                a.cluster().memberRemove(member.id()).join();
+                a.cluster().memberAdd(member.peerUrls(), false).join();
+            }
+        }
+        put(b.client(), "replaced");
+        EmbeddedMember successor = launch("c", "c", "existing");
+        assertKeepsTheWrite(successor);
+        List.of(successor, b, a).forEach(EmbeddedMember::close);
+
+        EmbeddedMember empty = launch("b", "empty", "new");
+        launch("c");
+
+        assertRefused(() -> empty.ready().join());
+    }
+
     @Test
     void admitsAnInitialMemberThatStartsLateAndRefusesOneThatHasStarted() {
         EmbeddedMember a = launch("a");

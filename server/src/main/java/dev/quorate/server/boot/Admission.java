@@ -39,6 +39,7 @@ final class Admission {
     private static final Logger LOG = Logs.of(Admission.class);
     private static final long POLL_MILLIS = 10;
     private static final long RETRY_MILLIS = 100;
+    private static final long SUCCESSOR_MILLIS = 500;
 
     private final long self;
     private final int answersNeeded;
@@ -69,7 +70,10 @@ final class Admission {
                 .addKeyValue("local-member-id", Long.toHexString(self))
                 .addKeyValue("peers-needed", admission.answersNeeded)
                 .log("waiting for peers to confirm that this member is new");
-        members.stream().filter(id -> id != self).forEach(id -> admission.ask(id, new AtomicBoolean()));
+        members.stream().filter(id -> id != self).forEach(id -> {
+            admission.ask(id, new AtomicBoolean());
+            admission.later(SUCCESSOR_MILLIS, () -> admission.askSuccessor(id));
+        });
         return admission.admitted;
     }
 
@@ -137,6 +141,26 @@ final class Admission {
                                 .log("failed to ask a peer whether this member is new; retrying");
                     }
                     later(RETRY_MILLIS, () -> ask(peer, failureLogged));
+                });
+    }
+
+    /**
+     * Asks at the URL of a peer without a connection. A member that has replaced the peer has another id, so it never
+     * connects. Its answer can only refuse this member, because it may also come from another cluster.
+     */
+    private void askSuccessor(long peer) {
+        if (admitted.isDone()) {
+            return;
+        }
+        peers.calls()
+                .call(peer, PeerCallNames.MEMBERS, Bytes.EMPTY, RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                .thenApply(MemberRecords::startedIds)
+                .whenComplete((started, failure) -> {
+                    if (failure == null && started.contains(self)) {
+                        later(0, () -> decide(peer, started));
+                    } else {
+                        later(SUCCESSOR_MILLIS, () -> askSuccessor(peer));
+                    }
                 });
     }
 
