@@ -59,11 +59,5 @@
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <profile>
-      <!-- Newer compilers warn about ExtendedOpenOption, which direct I/O needs, and the warning cannot be suppressed -->
-      <id>newer-jdk-warns</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <properties><compiler.werror>-Xlint:all,-processing,-requires-automatic,-path</compiler.werror><javadoc.strict>false</javadoc.strict></properties>
-    </profile>
   </profiles>
 </project>

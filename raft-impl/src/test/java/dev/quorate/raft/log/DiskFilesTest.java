@@ -4,7 +4,6 @@ package dev.quorate.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import dev.quorate.raft.log.LogFiles.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,9 +36,9 @@ class DiskFilesTest {
     void writesWithoutDirectIoIfTheFileSystemHasLargerBlocks() throws IOException {
         List<Boolean> direct = new ArrayList<>();
         DiskFiles files = new DiskFiles(folder, true, "Linux", (file, options) -> {
-            direct.add(options.contains(ExtendedOpenOption.DIRECT));
+            direct.add(options.contains(DiskFiles.UNCACHED));
             FileChannel opened = FileChannel.open(file, options);
-            return options.contains(ExtendedOpenOption.DIRECT) ? new LargeBlockChannel(opened) : opened;
+            return options.contains(DiskFiles.UNCACHED) ? new LargeBlockChannel(opened) : opened;
         });
         for (String name : List.of("a", "b")) {
             try (LogFile file = files.create(name, SIZE)) {
