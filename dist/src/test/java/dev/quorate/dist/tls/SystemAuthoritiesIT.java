@@ -31,8 +31,8 @@ class SystemAuthoritiesIT {
         String authorityFile = authority.write("ca.crt").toString();
         TestCertificate files =
                 authority.issue("both", CertificateSpec.named("both").addresses("127.0.0.1"));
-        Path folder =
-                Files.createDirectories(work.resolve("authorities/subfolder")).getParent();
+        Path folder = work.resolve("authorities");
+        Files.createDirectories(folder.resolve("subfolder"));
         String malformed = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
         Files.writeString(folder.resolve("bundle"), malformed + Files.readString(Path.of(authorityFile)));
         String missing = work.resolve("missing").toString();
