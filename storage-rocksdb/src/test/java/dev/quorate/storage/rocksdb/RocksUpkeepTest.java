@@ -103,7 +103,7 @@ final class RocksUpkeepTest {
             append(engine, 0, 500, 7);
             engine.compact();
             long size = engine.sizeOnDisk();
-            try (StorageEngine.Cursor rows = engine.scan(ROWS, Bytes.EMPTY, null, false)) {
+            try (var rows = engine.scan(ROWS, Bytes.EMPTY, null, false)) {
                 engine.compact();
                 assertThat(engine.sizeOnDisk()).isLessThan(size * 3 / 2);
                 assertThat(rows.next()).isTrue();
