@@ -7,11 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.SnapshotRestore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Embedded members without client ports, one of which returns with an empty data directory. */
+/** Embedded members, mostly without client ports, one of which returns with an empty data directory. */
 @Timeout(180)
 class LostDirectoryTest {
     private final Map<String, String> urls = new TreeMap<>(Map.of("a", url(), "b", url(), "c", url()));
     private final List<EmbeddedMember> launched = new ArrayList<>();
     private String transport = "http";
+    private List<String> clientUrls = List.of();
 
     @TempDir
     Path work;
@@ -52,6 +59,7 @@ class LostDirectoryTest {
                 .name(name)
                 .initialCluster(members)
                 .peerTransport(transport)
+                .configure(config -> config.withClients(clients -> clients.withListenUrls(clientUrls)))
                 .memoryBytes(64 << 20)
                 .settings(Map.of(
                         "initial-cluster-state", state,
@@ -176,5 +184,33 @@ class LostDirectoryTest {
         launch("a");
         assertRefused(() -> launch("b", "empty", "new").ready().join());
         assertKeepsTheWrite(launch("c"));
+    }
+
+    @Test
+    void refusesAMemberThatWasLeftOutOfARestoreUnlessItJoins() throws IOException {
+        Path file = work.resolve("snapshot.db");
+        try (EmbeddedMember source = EmbeddedMember.inMemory().start();
+                OutputStream out = Files.newOutputStream(file)) {
+            put(source.client(), "invoice");
+            try (SnapshotStream stream = source.maintenance().snapshot().join()) {
+                for (SnapshotResponse piece = stream.next(); piece != null; piece = stream.next()) {
+                    out.write(piece.blob().toArray());
+                }
+            }
+        }
+        Map<String, List<String>> members = new TreeMap<>();
+        urls.forEach((name, url) -> members.put(name, List.of(url)));
+        for (String name : List.of("a", "b")) {
+            SnapshotRestore.of(file, work.resolve(name))
+                    .storage("h2")
+                    .name(name)
+                    .initialCluster(members)
+                    .run();
+        }
+        clientUrls = List.of("http://127.0.0.1:0");
+        launch("a");
+        assertKeepsTheWrite(launch("b"));
+        assertRefused(() -> launch("c").ready().join());
+        assertKeepsTheWrite(launch("c", "joining", "existing"));
     }
 }

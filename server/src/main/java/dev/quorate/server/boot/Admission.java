@@ -85,18 +85,14 @@ final class Admission {
     static void refuseIfStarted(long id, Set<Long> started) {
         if (started.contains(id)) {
             throw new BootException("member " + Long.toHexString(id) + " has already been bootstrapped, but its data"
-                    + " directory is empty or new. Start it on its former directory. If that is lost, remove the member"
-                    + " from the cluster, add it again, and start it on an empty directory with"
-                    + " initial-cluster-state=existing");
+                    + " directory is empty or new. Start it on its former directory, or restore it like its peers."
+                    + " Otherwise remove the member from the cluster, add it again, delete what this start has written"
+                    + " to the directory, and start it with initial-cluster-state=existing");
         }
     }
 
-    /**
-     * Returns members that have started although the store may not mark them so.
-     *
-     * @param servesClients whether this member has client URLs
-     */
-    static Set<Long> startedWithoutMark(Membership stored, StoredLog log, boolean servesClients) {
+    /** Returns members that must not start empty, although the store may not mark them as started. */
+    static Set<Long> startedWithoutMark(Membership stored, StoredLog log) {
         Set<Long> ids = new HashSet<>();
         // The commit index in the log lags, so the last publication may not be applied before a leader is elected.
         for (Entry entry : log.entries()) {
@@ -109,7 +105,10 @@ final class Admission {
         }
         // Older releases wrote no mark. A leader decides the cluster version only after all members have answered it.
         String version = stored.clusterVersion();
-        if (!servesClients && !version.isEmpty() && !version.equals(VersionDecision.MIN_CLUSTER_VERSION.toString())) {
+        boolean decided = !version.isEmpty() && !version.equals(VersionDecision.MIN_CLUSTER_VERSION.toString());
+        // A restored log ends like that of a new member, which would therefore never be sent the restored keys.
+        boolean restored = log.snapshot().term() == 1;
+        if (decided || restored) {
             stored.members().stream()
                     .filter(member -> !member.name().isEmpty())
                     .map(Member::id)

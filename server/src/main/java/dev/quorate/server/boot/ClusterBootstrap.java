@@ -101,7 +101,13 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         }
         List<Member> matched = match(configured, found);
         Member self = byName(matched, config.name());
-        Admission.refuseIfStarted(self.id(), found.started());
+        // A member with client URLs that has never published them may join: it was left out of a restore.
+        boolean unpublished = !config.clients().publishedUrls().isEmpty()
+                && found.members().stream()
+                        .anyMatch(member -> member.id() == self.id() && member.clientUrls().isEmpty());
+        if (!unpublished) {
+            Admission.refuseIfStarted(self.id(), found.started());
+        }
         others.checkVersion(found.members().stream()
                 .filter(member -> member.id() != self.id())
                 .toList());

@@ -449,8 +449,7 @@ public final class RunningMember implements AutoCloseable {
                             : "no peer transport is on the class path"
                                     + PeerTransports.remedy(config.peers().transport())));
         }
-        restored.reportAsStarted(Admission.startedWithoutMark(
-                membership, start.log(), !config.clients().publishedUrls().isEmpty()));
+        restored.reportAsStarted(Admission.startedWithoutMark(membership, start.log()));
         others.forEach(other -> peers.transport().addPeer(other.id(), other.peerUrls()));
         LOG.atInfo()
                 .addKeyValue(
