@@ -39,6 +39,7 @@ final class Admission {
     private static final Logger LOG = Logs.of(Admission.class);
     private static final long POLL_MILLIS = 10;
     private static final long RETRY_MILLIS = 100;
+    private static final long SUCCESSOR_MILLIS = 500;
 
     private final long self;
     private final int answersNeeded;
@@ -69,7 +70,10 @@ final class Admission {
                 .addKeyValue("local-member-id", Long.toHexString(self))
                 .addKeyValue("peers-needed", admission.answersNeeded)
                 .log("waiting for peers to confirm that this member is new");
-        members.stream().filter(id -> id != self).forEach(id -> admission.ask(id, new AtomicBoolean()));
+        members.stream().filter(id -> id != self).forEach(id -> {
+            admission.ask(id, new AtomicBoolean());
+            admission.later(SUCCESSOR_MILLIS, () -> admission.askSuccessor(id));
+        });
         return admission.admitted;
     }
 
@@ -81,18 +85,14 @@ final class Admission {
     static void refuseIfStarted(long id, Set<Long> started) {
         if (started.contains(id)) {
             throw new BootException("member " + Long.toHexString(id) + " has already been bootstrapped, but its data"
-                    + " directory is empty or new. Start it on its former directory. If that is lost, remove the member"
-                    + " from the cluster, add it again, and start it on an empty directory with"
-                    + " initial-cluster-state=existing");
+                    + " directory is empty or new. Start it on its former directory, or restore it like its peers."
+                    + " Otherwise remove the member from the cluster, add it again, delete what this start has written"
+                    + " to the directory, and start it with initial-cluster-state=existing");
         }
     }
 
-    /**
-     * Returns members that have started although the store may not mark them so.
-     *
-     * @param servesClients whether this member has client URLs
-     */
-    static Set<Long> startedWithoutMark(Membership stored, StoredLog log, boolean servesClients) {
+    /** Returns members that must not start empty, although the store may not mark them as started. */
+    static Set<Long> startedWithoutMark(Membership stored, StoredLog log) {
         Set<Long> ids = new HashSet<>();
         // The commit index in the log lags, so the last publication may not be applied before a leader is elected.
         for (Entry entry : log.entries()) {
@@ -105,7 +105,10 @@ final class Admission {
         }
         // Older releases wrote no mark. A leader decides the cluster version only after all members have answered it.
         String version = stored.clusterVersion();
-        if (!servesClients && !version.isEmpty() && !version.equals(VersionDecision.MIN_CLUSTER_VERSION.toString())) {
+        boolean decided = !version.isEmpty() && !version.equals(VersionDecision.MIN_CLUSTER_VERSION.toString());
+        // A restored log ends like that of a new member, which would therefore never be sent the restored keys.
+        boolean restored = log.snapshot().term() == 1;
+        if (decided || restored) {
             stored.members().stream()
                     .filter(member -> !member.name().isEmpty())
                     .map(Member::id)
@@ -137,6 +140,26 @@ final class Admission {
                                 .log("failed to ask a peer whether this member is new; retrying");
                     }
                     later(RETRY_MILLIS, () -> ask(peer, failureLogged));
+                });
+    }
+
+    /**
+     * Asks at the URL of a peer without a connection. A member that has replaced the peer has another id, so it never
+     * connects. Its answer can only refuse this member, because it may also come from another cluster.
+     */
+    private void askSuccessor(long peer) {
+        if (admitted.isDone()) {
+            return;
+        }
+        peers.calls()
+                .call(peer, PeerCallNames.MEMBERS, Bytes.EMPTY, RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                .thenApply(MemberRecords::startedIds)
+                .whenComplete((started, failure) -> {
+                    if (failure == null && started.contains(self)) {
+                        later(0, () -> decide(peer, started));
+                    } else {
+                        later(SUCCESSOR_MILLIS, () -> askSuccessor(peer));
+                    }
                 });
     }
 
