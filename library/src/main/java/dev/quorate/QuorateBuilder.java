@@ -52,7 +52,7 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /** Trusts the authorities in a PEM file, in place of those of the platform. */
+    /** Trusts the authorities in a PEM or DER file, in place of those of the platform. */
     public QuorateBuilder trust(Path authorities) {
         authoritiesFile = Arguments.present(authorities, "file");
         trust = null;
@@ -69,7 +69,7 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /** Presents the certificate of a PEM file, with the unencrypted key of another. */
+    /** Presents the certificate of a PEM or DER file, with the unencrypted key of a PEM file. */
     public QuorateBuilder identity(Path certificate, Path key) {
         certificateFile = Arguments.present(certificate, "certificate file");
         keyFile = Arguments.present(key, "key file");

@@ -63,9 +63,9 @@ public record StoreOptions(
      * Certificates of a client. Each kind has at most one source.
      *
      * @param trust checks the certificates of servers
-     * @param certificateFile PEM file with the certificate of the client
+     * @param certificateFile PEM or DER file with the certificate of the client
      * @param keyFile PEM file with its key
-     * @param authoritiesFile PEM file with the trusted authorities
+     * @param authoritiesFile PEM or DER file with the trusted authorities
      */
     public record Tls(
             @Nullable X509KeyManager keys,

@@ -2,6 +2,8 @@
 package dev.quorate.security;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.security.CertificateErrors;
+import dev.quorate.api.security.PemFiles;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;

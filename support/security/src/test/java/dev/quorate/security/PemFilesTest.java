@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.security.CertificateErrors;
+import dev.quorate.api.security.PemFiles;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.security.authority.CertificateSpec;

@@ -99,6 +99,27 @@ class QuorateTlsTest {
     }
 
     @Test
+    void readsCertificatesInDerAndPemWithJoinedLines() throws IOException {
+        CertificateSpec server = CertificateSpec.named("server").names("localhost");
+        TestCertificate own = authority.issue("client", CertificateSpec.named("client"));
+        Path joined = Files.writeString(
+                folder.resolve("joined.pem"), Files.readString(own.key()).replace('\n', ' '));
+        try (EmbeddedMember member = serve(server, Map.of("trusted-ca-file", authorities.toString()));
+                Quorate store = client(member)
+                        .trust(inDer(authorities))
+                        .identity(inDer(own.cert()), joined)
+                        .open()) {
+            assertThat(store.put("key", "value")).isPositive();
+        }
+    }
+
+    private static Path inDer(Path pem) throws IOException {
+        try (PEMParser in = new PEMParser(Files.newBufferedReader(pem))) {
+            return Files.write(Path.of(pem + ".der"), in.readPemObject().getContent());
+        }
+    }
+
+    @Test
     void refusesACertificateWithOnlyACommonName() {
         try (EmbeddedMember member =
                 serve(CertificateSpec.named("localhost").names().addresses(), Map.of())) {
@@ -163,6 +184,11 @@ class QuorateTlsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(Quorate.builder("https://localhost:1").identity(authorities, authorities)::open)
                 .withMessageContaining("authority.pem: the file has no unencrypted key");
+        TestCertificate ec = authority.issue("ec", CertificateSpec.named("ec").keyType("EC"));
+        TestCertificate rsa = authority.issue("rsa", CertificateSpec.named("rsa").keyType("RSA"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(Quorate.builder("https://localhost:1").identity(ec.cert(), rsa.key())::open)
+                .withMessageEndingWith("it is for RSA, but the certificate is for EC");
     }
 
     /** Trusts all certificates of the test's server. */
