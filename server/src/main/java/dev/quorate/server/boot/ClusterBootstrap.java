@@ -103,7 +103,8 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         // A member with client URLs that has never published them may join: it was left out of a restore.
         boolean unpublished = !config.clients().publishedUrls().isEmpty()
                 && found.members().stream()
-                        .anyMatch(member -> member.id() == self.id() && member.clientUrls().isEmpty());
+                        .anyMatch(member ->
+                                member.id() == self.id() && member.clientUrls().isEmpty());
         if (!unpublished) {
             Admission.refuseIfStarted(self.id(), found.started());
         }

@@ -185,7 +185,8 @@ class QuorateTlsTest {
                 .isThrownBy(Quorate.builder("https://localhost:1").identity(authorities, authorities)::open)
                 .withMessageContaining("authority.pem: the file has no unencrypted key");
         TestCertificate ec = authority.issue("ec", CertificateSpec.named("ec").keyType("EC"));
-        TestCertificate rsa = authority.issue("rsa", CertificateSpec.named("rsa").keyType("RSA"));
+        TestCertificate rsa =
+                authority.issue("rsa", CertificateSpec.named("rsa").keyType("RSA"));
         assertThatIllegalArgumentException()
                 .isThrownBy(Quorate.builder("https://localhost:1").identity(ec.cert(), rsa.key())::open)
                 .withMessageEndingWith("it is for RSA, but the certificate is for EC");

@@ -28,7 +28,8 @@ class LinksTest {
         for (Path file : files(TOP)) {
             boolean document = file.toString().endsWith(".md");
             String text = new String(Files.readAllBytes(file), UTF_8);
-            for (MatchResult link : (document ? LINK : PAGE).matcher(text).results().toList()) {
+            for (MatchResult link :
+                    (document ? LINK : PAGE).matcher(text).results().toList()) {
                 String path = link.group(1);
                 Path target = path.isEmpty() ? file : document ? file.resolveSibling(path) : TOP.resolve(path);
                 checked++;
