@@ -35,6 +35,12 @@ final class PrewrittenSize {
         return small ? Wal.FIRST_SEGMENT_BYTES : Wal.SEGMENT_BYTES;
     }
 
+    /** Returns whether the records fill a file, so that its writer has gone on to create the next one. */
+    boolean isFull(LogFiles files, WalSegment segment, WalReader file) throws IOException {
+        long room = Math.min(files.size(segment.name()), bytes(segment, file));
+        return file.validEnd() >= (file.endsWithPadding() ? room : Wal.SEGMENT_BYTES);
+    }
+
     /**
      * Refuses a last file that was cut short. Accepts it if zeroes after the last record show that only zeroes are
      * missing, or if a repair by etcd or by an earlier release has truncated it.

@@ -61,6 +61,16 @@ public record WalContent(
                 : Optional.empty();
     }
 
+    /** Describes a last file that is full; empty if it has room. A crash and a lost file both leave such a log. */
+    public Optional<String> missingSuccessor() {
+        return end.full() && !end.torn()
+                ? Optional.of("the last file of the log, " + lastFile() + ", is full and has no successor. That is"
+                        + " harmless if a crash or a full disk stopped the member just then. If a file was lost, as by"
+                        + " an interrupted copy, confirmed writes after entry " + lastIndex() + " are missing: copy the"
+                        + " data dir again if you can. " + WalDamagedException.REMEDY)
+                : Optional.empty();
+    }
+
     /**
      * Checks that the member was shut down cleanly. A restarting member accepts a torn log, because other members have
      * the missing entries. A conversion has no other source for them.

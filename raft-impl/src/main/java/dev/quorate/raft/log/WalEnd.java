@@ -14,14 +14,16 @@ public final class WalEnd {
     private final long validEnd;
     private final long dataEnd;
     private final boolean padded;
+    private final boolean full;
 
-    WalEnd(List<WalSegment> segments, Bytes metadata, WalReader last) {
+    WalEnd(List<WalSegment> segments, Bytes metadata, WalReader last, boolean full) {
         this.segments = List.copyOf(segments);
         this.metadata = metadata;
         this.crc = last.crc();
         this.validEnd = last.validEnd();
         this.dataEnd = last.dataEnd();
         this.padded = last.endsWithPadding() && validEnd % LogFiles.ALIGNMENT == 0;
+        this.full = full;
     }
 
     List<WalSegment> segments() {
@@ -54,5 +56,10 @@ public final class WalEnd {
     /** Whether the valid part ends with a complete batch of Quorate. */
     boolean padded() {
         return padded;
+    }
+
+    /** Whether the last file has no room left. */
+    boolean full() {
+        return full;
     }
 }

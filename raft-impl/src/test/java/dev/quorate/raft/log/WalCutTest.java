@@ -19,6 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that were cut short, and files that have another size than the pre-written one for a good reason. */
@@ -92,6 +93,28 @@ class WalCutTest {
         assertRefused(disk.list().get(1), 0);
     }
 
+    /** A crash before the next file is renamed leaves the same files as the loss of that file. */
+    @ParameterizedTest
+    @CsvSource({"9, 14", "16, 28"})
+    void warnsOfAFullFileWithoutASuccessor(int batches, long lastIndex) throws IOException {
+        String last = write(batches);
+        assertThat(read().missingSuccessor()).isEmpty();
+        disk.delete(last);
+        String full = disk.list().get(disk.list().size() - 1);
+        assertThat(read().missingSuccessor().orElseThrow())
+                .contains(full, "after entry " + lastIndex, "Replace this member");
+        assertContinues(lastIndex);
+        assertThat(read().missingSuccessor()).isEmpty();
+    }
+
+    @Test
+    void warnsOfARepairedFileWithoutASuccessor() throws IOException {
+        disk.copy(write(2), FIRST + ".broken", SEGMENT_BYTES);
+        assertContinues(4);
+        disk.delete(new WalSegment(1, 5).name());
+        assertThat(read().missingSuccessor().orElseThrow()).contains(FIRST, "after entry 4");
+    }
+
     @Test
     void acceptsACutThatRemovedOnlyZeroes() throws IOException {
         disk.truncate(write(2), read().end().validEnd() + 8);
@@ -153,6 +176,7 @@ class WalCutTest {
     void acceptsAShortFileOfEtcd(int missingBytes) throws IOException {
         writeForeign(false, 100);
         disk.truncate(FIRST, disk.size(FIRST) - missingBytes);
+        assertThat(read().missingSuccessor()).isEmpty();
         assertContinues(missingBytes == 0 ? 2 : 1);
     }
 

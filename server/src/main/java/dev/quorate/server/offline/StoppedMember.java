@@ -150,13 +150,14 @@ public final class StoppedMember implements AutoCloseable {
     }
 
     /**
-     * Checks only the log, and reports what the next start will discard.
+     * Checks only the log, and reports what the next start will discard or may lack.
      *
      * @throws StorageException if the log is missing or damaged
      */
     @API(status = API.Status.INTERNAL)
     public void checkLog(Consumer<String> warnings) {
-        readLog().tornTail().ifPresent(warnings);
+        WalContent log = readLog();
+        log.tornTail().or(log::missingSuccessor).ifPresent(warnings);
     }
 
     /** Returns the index of the last entry that the store contains. */
