@@ -38,6 +38,7 @@ import org.slf4j.Logger;
  * DATA/member/snap/         Raft snapshots (membership), and the store of the engine bbolt, "db": as in etcd
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/key-index     the saved key index of a large store
+ * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/LOCK          locked while a process runs on it
  * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
@@ -49,6 +50,7 @@ public final class DataDir implements AutoCloseable {
 
     private static final Logger LOG = Logs.of(DataDir.class);
     private static final String LOCK = "LOCK";
+    private static final String HAD_LOG = "had-log";
 
     private final Path data;
     private final Path member;
@@ -194,6 +196,18 @@ public final class DataDir implements AutoCloseable {
     /** Returns whether {@link #wal} contains a log. */
     public boolean hasLog() {
         return newestLogFile(wal).isPresent();
+    }
+
+    /** Returns whether {@link #rememberLog} was ever called. A store that was never flushed does not show that. */
+    boolean hadLog() {
+        return Files.exists(member.resolve(HAD_LOG));
+    }
+
+    /** Records that there is a log, which must be durable already. */
+    void rememberLog() throws IOException {
+        if (!hadLog()) {
+            DurableFiles.write(member.resolve(HAD_LOG), new byte[0]);
+        }
     }
 
     IndexFile indexFile() {
@@ -400,7 +414,8 @@ public final class DataDir implements AutoCloseable {
         try {
             MemberReplacement.resume(data);
         } catch (IOException e) {
-            throw new BootException("cannot complete the replacement of the member in " + data + ": " + FailureText.of(e), e);
+            throw new BootException(
+                    "cannot complete the replacement of the member in " + data + ": " + FailureText.of(e), e);
         }
     }
 

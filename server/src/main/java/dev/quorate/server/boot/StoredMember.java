@@ -15,6 +15,7 @@ import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.node.LogLimits;
@@ -74,6 +75,7 @@ record StoredMember(
             StaleLog.check(config.storage());
             v2.checkIfForeign();
             DataDir.checkEngine(directory, provider.name());
+            boolean hadStore = DataDir.storedEngine(directory).isPresent();
             ClusterBootstrap bootstrap =
                     DataDir.holdsLog(config.storage()) ? null : ClusterBootstrap.of(config, remote);
             DataDir dataDir =
@@ -88,6 +90,12 @@ record StoredMember(
                     .orElse(null);
             if (content == null && bootstrap == null) { // the WAL files are empty
                 bootstrap = ClusterBootstrap.of(config, remote);
+            }
+            if (content == null && hadStore && !dataDir.hadLog() && StoreReplacement.storedIndex(engine) == 0) {
+                LOG.atWarn()
+                        .addKeyValue("wal-dir", dataDir.wal())
+                        .log("the data dir has an empty store and no log, so it starts as a new member; unless its"
+                                + " first start was interrupted, the log is lost or --wal-dir is missing");
             }
             return new StoredMember(config, engine, dataDir, content, bootstrap);
         }
@@ -174,9 +182,9 @@ record StoredMember(
     RaftBootstrap raftBootstrap(long applied, ConfState stored) {
         WalContent log = content;
         if (log == null) {
-            if (applied > 0) {
+            if (applied > 0 || (dataDir != null && dataDir.hadLog())) {
                 throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log"
-                        + ": the log is lost, or --wal-dir is missing");
+                        + ": the log is lost, or --wal-dir is missing. " + WalDamagedException.REMEDY);
             }
             return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
         }
@@ -236,9 +244,16 @@ record StoredMember(
                 !storage.unsafeNoSync(),
                 member::membershipSnapshot,
                 new LogMetrics(clock, metrics));
-        return content == null
+        Wal log = content == null
                 ? Wal.create(options, identity().memberId(), identity().clusterId())
                 : Wal.open(options, content);
+        try {
+            dataDir.rememberLog();
+            return log;
+        } catch (IOException e) {
+            log.close();
+            throw new BootException("cannot write to data dir " + storage.dataDir() + ": " + FailureText.of(e), e);
+        }
     }
 
     /** Refuses a {@code --wal-dir} whose log a migration has replaced by one inside the data directory. */
