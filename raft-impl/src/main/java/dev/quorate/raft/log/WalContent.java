@@ -67,7 +67,7 @@ public record WalContent(
                 ? Optional.of("the last file of the log, " + lastFile() + ", is full and has no successor. That is"
                         + " harmless if a crash or a full disk stopped the member just then. If a file was lost, as by"
                         + " an interrupted copy, confirmed writes after entry " + lastIndex() + " are missing: copy the"
-                        + " data dir again if you can. " + WalDamagedException.REMEDY)
+                        + " data dir again. If you cannot: " + WalDamagedException.REMEDY)
                 : Optional.empty();
     }
 

@@ -92,10 +92,8 @@ record StoredMember(
                 bootstrap = ClusterBootstrap.of(config, remote);
             }
             if (content == null && hadStore && !dataDir.hadLog() && StoreReplacement.storedIndex(engine) == 0) {
-                LOG.atWarn()
-                        .addKeyValue("wal-dir", dataDir.wal())
-                        .log("the data dir has an empty store and no log, so it starts as a new member; unless its"
-                                + " first start was interrupted, the log is lost or --wal-dir is missing");
+                LOG.warn("the data dir has an empty store and no log, so it starts as a new member; unless its"
+                        + " first start was interrupted, the log is lost or --wal-dir is missing");
             }
             return new StoredMember(config, engine, dataDir, content, bootstrap);
         }

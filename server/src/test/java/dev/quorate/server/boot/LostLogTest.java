@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts in a directory that has no log, and whose store has applied nothing. */
+/** Starts in a directory with an empty store and no log. */
 class LostLogTest {
     /** Starts the member, and returns the revision of a write. */
     private static long put(Path data, Path wal) {
