@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.junit.jupiter.api.Test;
 
-/** The rules that the tests of dist check for the other modules, and the code of the manual. */
+/** The rules that the module tests checks for the other modules, and the code of the manual. */
 class ModuleRulesTest {
     private static final JavaClasses MODULE = new ClassFileImporter()
             .importUrl(TestCluster.class.getProtectionDomain().getCodeSource().getLocation());

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the project, which the tests of dist cannot check without Spring, and the truth of the documents. */
+/** The rules of the project, which the module tests cannot check without Spring, and the truth of the documents. */
 class ModuleRulesTest {
     private static final JavaClasses MODULE = new ClassFileImporter()
             .importUrl(QuorateProperties.class
