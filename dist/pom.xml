@@ -20,7 +20,6 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
       <exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
