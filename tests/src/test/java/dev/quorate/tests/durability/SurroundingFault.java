@@ -94,6 +94,8 @@ enum SurroundingFault {
         void inject(Surroundings all, int victim, Random random) throws IOException, InterruptedException {
             Member member = all.member(victim);
             Disk disk = all.disk(victim);
+            // A member without room for a snapshot stays up, and catches up when there is room again.
+            String waitsForRoom = "failed to save incoming database snapshot.*" + disk.failure();
             disk.fill(member);
             all.workload().write(lagging(victim), "large", 100_000);
             if (random.nextBoolean()) {
@@ -103,6 +105,7 @@ enum SurroundingFault {
             Conditions.await(
                     "a write through " + member.name() + ", or its end",
                     () -> !member.isRunning()
+                            || all.hasLogged(victim, waitsForRoom)
                             || all.workload().tryWrite(victim, "large", 0).isPresent());
             if (!member.isRunning()) {
                 all.assertRefused(victim, disk.failure());
@@ -110,7 +113,7 @@ enum SurroundingFault {
             member.process().kill();
             if (random.nextBoolean()) { // as a supervisor does
                 member.spawn();
-                if (!all.runsUntil(victim, Surroundings.READY)) {
+                if (!all.runsUntil(victim, Surroundings.READY + "|" + waitsForRoom)) {
                     all.assertRefused(victim, disk.failure());
                 }
                 member.process().kill();

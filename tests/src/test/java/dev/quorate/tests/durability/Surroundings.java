@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Three members, one for each engine, with their disks, their clients and the steps of an operator. */
 final class Surroundings implements AutoCloseable {
@@ -113,12 +114,12 @@ final class Surroundings implements AutoCloseable {
         member(number).restart();
     }
 
-    /** Waits until a member has logged a text or has ended, and returns whether it runs. A timeout fails the test. */
-    boolean runsUntil(int number, String text) {
+    /** Waits until a member has logged a pattern or has ended, and returns whether it runs. A timeout fails the test. */
+    boolean runsUntil(int number, String pattern) {
         Member member = member(number);
         return Conditions.retry(
-                        member.name() + " to log \"" + text + "\" or to end",
-                        () -> member.isRunning() ? log(number).contains(text) ? 1 : 0 : -1,
+                        member.name() + " to log \"" + pattern + "\" or to end",
+                        () -> member.isRunning() ? hasLogged(number, pattern) ? 1 : 0 : -1,
                         state -> state != 0)
                 > 0;
     }
@@ -131,8 +132,9 @@ final class Surroundings implements AutoCloseable {
         refusals++;
     }
 
-    private String log(int number) throws IOException {
-        return String.join("\n", member(number).process().log());
+    boolean hasLogged(int number, String pattern) throws IOException {
+        return member(number).process().log().stream()
+                .anyMatch(Pattern.compile(pattern).asPredicate());
     }
 
     /** Returns the last messages of a member above the level info, without their stack traces. */

@@ -62,7 +62,7 @@ public final class SnapshotDelivery {
         } catch (IOException e) {
             observer.receiveFailed(message.from());
             log(LOG.atWarn(), message)
-                    .addKeyValue("error", FailureText.of(e))
+                    .addKeyValue("error", FailureText.withRemedy(e))
                     .log("failed to save incoming database snapshot");
             throw e;
         } finally {
