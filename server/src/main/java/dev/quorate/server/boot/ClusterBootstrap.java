@@ -2,6 +2,7 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
@@ -90,10 +91,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                         urlsOfOthers(
                                 configured, byName(configured, config.name()).id()),
                         RemoteMembers.REQUIRED_TIMEOUT_NANOS)
-                .orElseThrow(() -> new BootException(
-                        "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                                + " the given URLs. Check the URLs in initial-cluster, and start this member again"
-                                + " when another one runs"));
+                .orElseThrow(ClusterBootstrap::noPeerAnswers);
         if (found.members().isEmpty()) {
             throw new BootException("cannot fetch cluster info from peer urls: failed to get raft cluster member(s)"
                     + " from the given URLs");
@@ -113,6 +111,14 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 .toList());
         checkLearners(config, found.members());
         return new ClusterBootstrap(new Identity(self.id(), found.clusterId()), List.of(), found.members());
+    }
+
+    /** The remedy has a line of its own, because the error is that of etcd. */
+    private static BootException noPeerAnswers() {
+        String problem = "cannot fetch cluster info from peer urls: ";
+        Logs.of(ClusterBootstrap.class)
+                .warn(problem + "check the URLs in initial-cluster, and start this member again when another one runs");
+        return new BootException(problem + "could not retrieve cluster information from the given URLs");
     }
 
     private static InitialCluster cluster(MemberConfig config) {

@@ -162,8 +162,7 @@ class ClusterBootstrapTest {
     void refusesToJoinIfNoMemberResponds() {
         refuses(
                 joining("a", A_URL, THREE),
-                "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs."
-                        + " Check the URLs in initial-cluster, and start this member again when another one runs");
+                "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
     }
 
     @Test

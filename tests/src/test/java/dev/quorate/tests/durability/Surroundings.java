@@ -114,7 +114,9 @@ final class Surroundings implements AutoCloseable {
         member(number).restart();
     }
 
-    /** Waits until a member has logged a pattern or has ended, and returns whether it runs. A timeout fails the test. */
+    /**
+     * Waits until a member has logged a pattern or has ended, and returns whether it runs. A timeout fails the test.
+     */
     boolean runsUntil(int number, String pattern) {
         Member member = member(number);
         return Conditions.retry(
