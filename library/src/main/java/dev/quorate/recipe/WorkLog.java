@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.text.FailureText;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Log of one piece of background work: its end, a long series of failures, and the recovery from that. Thread-safe.
+ *
+ * <p>It uses {@link System.Logger}, which prints to the standard error of an application that has not configured
+ * logging. SLF4J would discard the warnings there.
+ */
+@API(status = API.Status.INTERNAL)
+public final class WorkLog {
+    /** Longer than an election or the restart of a member. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Scheduler scheduler;
+    private final Supplier<String> work;
+    private long firstFailureNanos; // guarded by this, like the fields below
+    private long failures;
+    private boolean reported;
+
+    /**
+     * Creates it.
+     *
+     * @param work returns the subject of each message, such as {@code the view of "a/"}; see {@link #quote}
+     */
+    public WorkLog(Scheduler scheduler, Supplier<String> work) {
+        this.scheduler = scheduler;
+        this.work = work;
+    }
+
+    /** Returns a key or a name of the user in quotes, on one line. */
+    public static String quote(String text) {
+        return '"' + oneLine(text) + '"';
+    }
+
+    /** Logs a warning that follows the subject, such as {@code "lists again, because ..."}. */
+    public void warn(String predicate) {
+        log(Level.WARNING, predicate, null);
+    }
+
+    /** Like {@link #warn(String)}, with the stack trace of an exception of the user's code. */
+    public void warn(String predicate, Throwable thrown) {
+        log(Level.WARNING, predicate + ": " + describe(thrown), thrown);
+    }
+
+    /** Logs an end that the user has not asked for. */
+    public void ended(Throwable cause, String remedy) {
+        warn("has ended: " + describe(cause) + "; " + remedy);
+    }
+
+    /** Notes a failure that will be retried. Logs once if the failures have lasted for ten seconds. */
+    public void failed(Throwable cause) {
+        long nanos;
+        long count;
+        synchronized (this) {
+            count = ++failures;
+            firstFailureNanos = count == 1 ? scheduler.nanos() : firstFailureNanos;
+            nanos = scheduler.nanos() - firstFailureNanos;
+            if (reported || nanos < PATIENCE_NANOS) {
+                return;
+            }
+            reported = true;
+        }
+        warn("has failed " + count + " times in " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s and keeps trying: "
+                + describe(cause));
+    }
+
+    /** Ends a series of failures. Logs the recovery if the series was logged. */
+    public void succeeded() {
+        synchronized (this) {
+            failures = 0;
+            if (!reported) {
+                return;
+            }
+            reported = false;
+        }
+        log(Level.INFO, "works again", null);
+    }
+
+    private static String describe(Throwable failure) {
+        return FailureText.of(EtcdException.causeOf(failure));
+    }
+
+    private static String oneLine(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    }
+
+    private void log(Level level, String predicate, @Nullable Throwable thrown) {
+        System.getLogger("dev.quorate.Quorate").log(level, oneLine(work.get() + " " + predicate), thrown);
+    }
+}
