@@ -89,7 +89,7 @@ class KvServiceTest {
         get(kv.put(PutRequest.of(KEY, KEY)));
         get(kv.compact(new CompactionRequest(3, true)));
         assertThat(test.flushesOnPool).containsExactly(true);
-        assertThat(test.pooled).endsWith("maintenance");
+        assertThat(poolsOfRequests()).endsWith("maintenance");
     }
 
     /**
@@ -110,12 +110,17 @@ class KvServiceTest {
         get(maintenance.hash());
         get(maintenance.hashKv(0));
         get(maintenance.defragment());
-        assertThat(test.pooled).containsExactly("maintenance", "maintenance", "maintenance");
+        assertThat(poolsOfRequests()).containsExactly("maintenance", "maintenance", "maintenance");
+    }
+
+    /** The timer passes tasks to the pool of compactions at any time, also after the start of an empty store. */
+    private List<String> poolsOfRequests() {
+        return test.pooled.stream().filter(pool -> !pool.equals("compaction")).toList();
     }
 
     private int pooledTasksOf(List<Compare> compares, RequestOp... operations) {
-        int before = test.pooled.size();
+        int before = poolsOfRequests().size();
         get(test.services().kv().txn(new TxnRequest(compares, List.of(operations), List.of(operations))));
-        return test.pooled.size() - before;
+        return poolsOfRequests().size() - before;
     }
 }
