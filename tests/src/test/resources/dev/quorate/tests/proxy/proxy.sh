@@ -20,7 +20,7 @@ etcdctl get range/1 --consistency=s
 # Watches of the past and of the present, alone and shared.
 lines 6 etcdctl watch range/ --prefix --rev=4
 lines 1 etcdctl watch range/ --prefix --rev=4 --prev-kv -w json
-(until [ -s watch.out ]; do sleep 0.02; done; etcdctl put range/9 live) & seen=watch.out lines 18 etcdctl watch range/ --prefix --rev=4; wait
+(until [ -s watch.out ]; do sleep 0.02; done; etcdctl put range/9 live) > put.out & seen=watch.out lines 18 etcdctl watch range/ --prefix --rev=4; wait; cat put.out
 lines 1 etcdctl watch b a
 
 # Leases, locks and elections.

@@ -175,7 +175,7 @@ lines 6 etcdctl watch w/1 --rev=$((rev + 1)) --hex
 lines 3 env ETCDCTL_WATCH_KEY=w/2 etcdctl watch --rev=$((rev + 1))
 lines 28 etcdctl watch w/1 --rev=$((rev + 1)) -- bash -c 'env | grep ^ETCD_WATCH_ | sort'
 lines 15 typed "watch --rev=$((rev + 1)) w/1" '' 'nonsense' "watch --rev=$((rev + 3)) --prev-kv w/2" | sort
-(until [ -s watch.out ]; do sleep 0.02; done; etcdctl put w/0 start; etcdctl put w/9 live; etcdctl del w/9) & seen=watch.out lines 12 etcdctl watch w/ --prefix --rev=$((rev + 5)); wait
+(until [ -s watch.out ]; do sleep 0.02; done; etcdctl put w/0 start; etcdctl put w/9 live; etcdctl del w/9) > put.out & seen=watch.out lines 12 etcdctl watch w/ --prefix --rev=$((rev + 5)); wait; cat put.out
 echo 'watch w/9' | etcdctl watch -i
 etcdctl watch w/ x --prefix
 etcdctl watch
