@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The lease counts as held until nine tenths of its TTL after the last successful renewal was <em>sent</em>. That
  * needs only the clock, so a holder learns of the loss before another one can follow, even if it reaches no member. A
- * loss is final.
+ * loss is final. A lease that excludes no other holder has no such limit: it is lost only when the store says so.
  */
 @API(status = API.Status.INTERNAL)
 public final class LeaseKeeper implements AutoCloseable {
@@ -28,14 +28,23 @@ public final class LeaseKeeper implements AutoCloseable {
     private final Leases leases;
     private final long id;
     private final Scheduler scheduler;
+    private final boolean exclusive;
     private final Consumer<LeaseKeepAliveResponse> onRenewal;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private long validUntilNanos; // guarded by this, like the fields below
+    private long intervalNanos;
+    private int failures;
     private boolean ended;
     private Future<?> expiry = CompletableFuture.completedFuture(null);
     private Future<?> renewal = CompletableFuture.completedFuture(null); // its timer or its call
 
-    private LeaseKeeper(Leases leases, long id, Scheduler scheduler, Consumer<LeaseKeepAliveResponse> onRenewal) {
+    private LeaseKeeper(
+            Leases leases,
+            long id,
+            Scheduler scheduler,
+            boolean exclusive,
+            Consumer<LeaseKeepAliveResponse> onRenewal) {
+        this.exclusive = exclusive;
         this.leases = leases;
         this.id = id;
         this.scheduler = scheduler;
@@ -44,12 +53,17 @@ public final class LeaseKeeper implements AutoCloseable {
 
     /** Grants a lease and keeps it. */
     public static CompletableFuture<LeaseKeeper> grant(Leases leases, long ttlSeconds, Scheduler scheduler) {
+        return grant(leases, ttlSeconds, scheduler, true);
+    }
+
+    static CompletableFuture<LeaseKeeper> grant(
+            Leases leases, long ttlSeconds, Scheduler scheduler, boolean exclusive) {
         CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
         long sentNanos = scheduler.nanos();
         then(
                 leases.grant(new LeaseGrantRequest(ttlSeconds, 0)),
                 result,
-                granted -> new LeaseKeeper(leases, granted.id(), scheduler, response -> {})
+                granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, response -> {})
                         .start(sentNanos, granted.ttlSeconds(), result));
         return result;
     }
@@ -63,7 +77,7 @@ public final class LeaseKeeper implements AutoCloseable {
     public static CompletableFuture<LeaseKeeper> keep(
             Leases leases, long id, Scheduler scheduler, Consumer<LeaseKeepAliveResponse> onRenewal) {
         CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
-        new LeaseKeeper(leases, id, scheduler, onRenewal).renewFirst(result);
+        new LeaseKeeper(leases, id, scheduler, true, onRenewal).renewFirst(result);
         return result;
     }
 
@@ -105,8 +119,12 @@ public final class LeaseKeeper implements AutoCloseable {
         long now = scheduler.nanos();
         validUntilNanos = sentNanos + nanos(ttlSeconds) / 10 * 9;
         expiry.cancel(false);
-        expiry = scheduler.schedule(this::expire, validUntilNanos - now);
-        renewal = scheduler.schedule(this::renew, sentNanos + nanos(ttlSeconds) / 3 - now);
+        if (exclusive) {
+            expiry = scheduler.schedule(this::expire, validUntilNanos - now);
+        }
+        failures = 0;
+        intervalNanos = nanos(ttlSeconds) / 3;
+        renewal = scheduler.schedule(this::renew, sentNanos + intervalNanos - now);
     }
 
     private void renew() {
@@ -131,7 +149,10 @@ public final class LeaseKeeper implements AutoCloseable {
             if (!isHeld()) {
                 return; // the timer reports the loss
             } else if (response == null) {
-                renewal = scheduler.schedule(this::renew, RETRY_NANOS);
+                // Attempts without an end slow down, but one still falls into the TTL that a new leader grants.
+                long pauseNanos =
+                        exclusive ? RETRY_NANOS : Math.min(Transients.recipePauseNanos(failures++), intervalNanos);
+                renewal = scheduler.schedule(this::renew, pauseNanos);
                 return;
             } else if (response.ttlSeconds() > 0) {
                 extend(sentNanos, response.ttlSeconds());
@@ -141,8 +162,8 @@ public final class LeaseKeeper implements AutoCloseable {
         }
         if (response.ttlSeconds() > 0) {
             onRenewal.accept(response);
-        } else {
-            expire();
+        } else if (end()) {
+            lost.complete(null);
         }
     }
 
@@ -173,7 +194,7 @@ public final class LeaseKeeper implements AutoCloseable {
 
     /** Returns whether the lease counts as held. It reads the clock, so it is right after a pause of the JVM too. */
     public synchronized boolean isHeld() {
-        return !ended && scheduler.nanos() - validUntilNanos < 0;
+        return !ended && (!exclusive || scheduler.nanos() - validUntilNanos < 0);
     }
 
     /** Completes when the lease is lost, but not after {@link #close}. Callbacks must not block. */

@@ -227,6 +227,27 @@ class ClaimsTest {
     }
 
     @Test
+    void aRegistrationKeepsItsKeyThroughAnOutageAndAPause() {
+        register("a");
+        store.outage = EtcdError.NO_LEADER;
+        store.pass(600_000);
+        store.outage = null;
+        store.jump(60_000);
+        store.pass(60_000);
+        assertThat(values()).containsExactly("a");
+        assertThat(store.revision).isEqualTo(2);
+    }
+
+    @Test
+    void aRenewalFindsThatTheLeaseOfARegistrationIsGone() {
+        register("a");
+        store.silent = true;
+        store.revoke(1);
+        store.pass(3500);
+        assertThat(values()).containsExactly("a");
+    }
+
+    @Test
     void twoRegistrationsOfOneKeyDoNotFight() {
         register("a");
         StandingClaim later = register("b");
