@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Endpoint {
     private static final long PROBE_NANOS = 1_000_000_000;
 
+    /** Time for which a new connection is kept, so that a cluster without a leader is not flooded with handshakes. */
+    private static final long KEEP_NANOS = 500_000_000;
+
     final String url;
     final Channel channel;
 
@@ -26,8 +29,11 @@ final class Endpoint {
     volatile long avoidedUntilNanos;
 
     private final Consumer<Endpoint> onClosed;
+    private volatile int generation; // changed under the lock, like the next field
+    private volatile boolean suspected;
     private int calls; // guarded by this, like the fields below
     private boolean retired;
+    private long keptUntilNanos;
     private @Nullable Probe probe;
 
     Endpoint(String url, Channel channel, long nowNanos, Consumer<Endpoint> onClosed) {
@@ -35,6 +41,7 @@ final class Endpoint {
         this.channel = channel;
         this.heardNanos = nowNanos;
         this.avoidedUntilNanos = nowNanos;
+        this.keptUntilNanos = nowNanos;
         this.onClosed = onClosed;
     }
 
@@ -63,8 +70,39 @@ final class Endpoint {
         release();
     }
 
-    synchronized boolean isRetired() {
-        return retired;
+    /** Returns how often the connection was given up. A caller reads it before it starts a call. */
+    int generation() {
+        return generation;
+    }
+
+    /** Returns whether later calls no longer use the connection of a generation. */
+    synchronized boolean isRetired(int used) {
+        return retired || used != generation;
+    }
+
+    /** Notes that the member of a connection cannot serve. The address may belong to a balancer that has others. */
+    synchronized void suspect(int used, long nowNanos) {
+        suspected |= used == generation && nowNanos - keptUntilNanos >= 0;
+    }
+
+    /** Gives up a suspected connection, and returns whether there was one. */
+    boolean disconnectIfSuspected(long nowNanos) {
+        if (!suspected) {
+            return false;
+        }
+        synchronized (this) {
+            if (!suspected) {
+                return true;
+            }
+            suspected = false;
+            keptUntilNanos = nowNanos + KEEP_NANOS;
+        }
+        channel.disconnect();
+        synchronized (this) {
+            generation++; // last, so that no call on the old connection counts as new
+            probe = null;
+        }
+        return true;
     }
 
     /** Sends a call that a member answers at once, unless it is frozen. Returns its failure. */

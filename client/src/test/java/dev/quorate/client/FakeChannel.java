@@ -137,6 +137,11 @@ final class FakeChannel implements Channel {
     }
 
     @Override
+    public void disconnect() {
+        connected = false;
+    }
+
+    @Override
     public void close() {
         closed = true;
         connected = false;

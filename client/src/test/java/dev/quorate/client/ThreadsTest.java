@@ -103,6 +103,9 @@ class ThreadsTest {
         public void cancel() {}
 
         @Override
+        public void disconnect() {}
+
+        @Override
         public void close() {}
     }
 }

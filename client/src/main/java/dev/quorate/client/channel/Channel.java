@@ -33,6 +33,12 @@ public interface Channel extends AutoCloseable {
      */
     Call start(Method<?, ?> method, CallOptions options, Bytes request, Listener listener);
 
+    /**
+     * Gives up the present connections, because a new one may lead to another member. Calls in flight may finish on
+     * theirs, which closes after the last one.
+     */
+    void disconnect();
+
     /** Ends all calls. Later calls end at once. */
     @Override
     void close();

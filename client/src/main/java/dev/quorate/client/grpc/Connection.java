@@ -50,10 +50,10 @@ final class Connection {
         if (state == ConnectivityState.READY) {
             established.complete(null);
         } else if (established.isDone()) {
-            channel.shutdown(); // calls that a GOAWAY lets finish go on
-            closeIfDrained();
+            drain(); // calls that a GOAWAY lets finish go on
             return;
-        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE
+                || (state == ConnectivityState.SHUTDOWN && abortion == null)) {
             askForCause();
             return;
         }
@@ -84,6 +84,12 @@ final class Connection {
         if (!established.isDone()) {
             abort(cause);
         }
+    }
+
+    /** Accepts no further calls, and closes after the last one. */
+    void drain() {
+        channel.shutdown();
+        closeIfDrained();
     }
 
     /** Ends the connection and its calls. */

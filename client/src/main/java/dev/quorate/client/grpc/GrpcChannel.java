@@ -170,6 +170,16 @@ public final class GrpcChannel implements Channel {
     }
 
     @Override
+    public void disconnect() {
+        List<Connection> open;
+        synchronized (this) {
+            current = null;
+            open = List.copyOf(connections);
+        }
+        open.forEach(Connection::drain);
+    }
+
+    @Override
     public void close() {
         List<Connection> open;
         synchronized (this) {

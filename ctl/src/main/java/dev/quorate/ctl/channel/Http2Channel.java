@@ -81,6 +81,14 @@ final class Http2Channel implements Channel, Runnable {
     }
 
     @Override
+    public synchronized void disconnect() {
+        for (Http2Connection connection : connections) {
+            connection.drain();
+        }
+        notifyAll();
+    }
+
+    @Override
     public synchronized void close() {
         for (Http2Call call : new ArrayList<>(calls)) {
             call.abort(closing());

@@ -81,6 +81,11 @@ final class Http2Connection {
         return callsLeft > 0;
     }
 
+    /** Accepts no further calls. The writer closes the connection after the last one. */
+    void drain() {
+        callsLeft = 0;
+    }
+
     /** Until its settings arrive, the server may still refuse the certificate of the client. No call is sent before. */
     boolean isEstablished() {
         return established;

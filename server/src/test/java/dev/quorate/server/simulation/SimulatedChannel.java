@@ -115,6 +115,10 @@ final class SimulatedChannel implements Channel {
         return call;
     }
 
+    /** Keeps the connection, because a new one would lead to the same member. */
+    @Override
+    public void disconnect() {}
+
     @Override
     public void close() {
         closed = true;

@@ -131,6 +131,19 @@ class ChannelContractTest {
     }
 
     @Test
+    void letsACallFinishOnAConnectionThatItHasGivenUp() {
+        RecordedCall early = put();
+        ScriptedServer.Stream kept = received();
+
+        channel.disconnect();
+        assertThat(channel.isConnected()).isFalse();
+        assertThat(servesACall().connection).isNotSameAs(kept.connection);
+        kept.answer(RESPONSE);
+        early.endsWith(StatusCode.OK);
+        get(kept.connection.closed);
+    }
+
+    @Test
     void reportsARefusedStreamAsUnprocessed() {
         RecordedCall call = put();
         received().reset(ScriptedServer.REFUSED_STREAM);

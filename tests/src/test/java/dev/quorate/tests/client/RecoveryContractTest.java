@@ -157,7 +157,9 @@ class RecoveryContractTest {
             } else if (stream.id % 14 == 13) {
                 stream.reset(ScriptedServer.REFUSED_STREAM);
             } else {
-                applied.add(KvMethods.PUT.request().decode(request).key());
+                if (stream.is(KvMethods.PUT)) { // and not a probe
+                    applied.add(KvMethods.PUT.request().decode(request).key());
+                }
                 serve(stream, request);
             }
         });

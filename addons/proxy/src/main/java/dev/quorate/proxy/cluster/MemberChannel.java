@@ -121,6 +121,11 @@ record MemberChannel(Channel channel, MemoryShare responses) implements Channel 
     }
 
     @Override
+    public void disconnect() {
+        channel.disconnect();
+    }
+
+    @Override
     public void close() {
         channel.close();
     }
