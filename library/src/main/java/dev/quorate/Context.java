@@ -44,6 +44,11 @@ final class Context {
         return new Context(client, new Namespace(namespace.prefix().concat(prefix)), this);
     }
 
+    /** Returns a key with the prefix of the namespace. */
+    Bytes storedKey(Bytes key) {
+        return namespace.prefix().concat(key);
+    }
+
     /** Returns what all namespaces of the client share. */
     Client client() {
         return client;
@@ -215,6 +220,14 @@ final class Context {
     private static Throwable causeOf(Exception wrapper) {
         Throwable cause = wrapper instanceof ExecutionException ? wrapper.getCause() : null;
         return cause == null || cause instanceof CancellationException ? EtcdError.CONTEXT_CANCELED.exception() : cause;
+    }
+
+    /** Returns the exception for the end of the time limit, with the state of the connections. */
+    QuorateException timeout(boolean write) {
+        return failure(
+                EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(),
+                write,
+                client.store.outage().get());
     }
 
     /** Returns the exception that the user gets for the failure of a future, with the current stack trace. */

@@ -20,15 +20,15 @@ final class Leadership implements Subscription, Tracked {
 
     private record Term(Thread thread, CompletableFuture<Void> returned) {}
 
-    private Leadership(Context context, String name, LeaderTask task) {
-        this.name = name;
+    private Leadership(Context context, Bytes name, LeaderTask task) {
+        this.name = name.toUtf8();
         this.task = task;
-        tenure = new Tenure(context);
+        tenure = new Tenure(context, "the candidate of", name);
         ended = tenure.forUser(over);
     }
 
     static Subscription start(Context context, Bytes name, Bytes value, LeaderTask task) {
-        Leadership leadership = new Leadership(context, name.toUtf8(), task);
+        Leadership leadership = new Leadership(context, name, task);
         Tenure tenure = leadership.tenure;
         context.track(leadership);
         var unused = leadership.over.whenComplete((done, failure) -> context.untrack(leadership));
@@ -59,8 +59,7 @@ final class Leadership implements Subscription, Tracked {
             }
         } catch (Exception e) {
             if (claim.isHeld() && !isClosing()) {
-                System.getLogger(Quorate.class.getName())
-                        .log(System.Logger.Level.WARNING, "the task of the leader of " + name + " has failed", e);
+                tenure.log.warn("gives up the leadership, because its task has failed", e);
             }
         } finally {
             returned.complete(null);

@@ -17,9 +17,9 @@ final class Locking {
     private final Tenure tenure;
     private final long startNanos;
 
-    private Locking(Context context) {
+    private Locking(Context context, Bytes name) {
         this.context = context;
-        tenure = new Tenure(context);
+        tenure = new Tenure(context, "the lock", name);
         startNanos = context.scheduler().nanos();
     }
 
@@ -28,7 +28,7 @@ final class Locking {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Locking call = new Locking(context);
+        Locking call = new Locking(context, name);
         call.tenure.begin();
         Hold hold = null;
         try {
@@ -45,7 +45,7 @@ final class Locking {
 
     private Hold acquire(Bytes name, long waitNanos) throws InterruptedException, TimeoutException {
         while (true) {
-            Claim claim = tenure.claims.enqueue(context.services(), name, Bytes.EMPTY);
+            Claim claim = tenure.claims.enqueue(context.services(), name, Bytes.EMPTY, () -> left(waitNanos) > 0);
             try {
                 // However short the wait is, the store gets the usual time to say that the lock is free.
                 context.await(claim.entered(), left(Math.max(waitNanos, context.client().limitNanos)));

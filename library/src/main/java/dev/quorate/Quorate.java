@@ -99,6 +99,24 @@ public interface Quorate extends AutoCloseable {
     /** Like {@link #put(String, String)}, for bytes. */
     long put(Bytes key, Bytes value);
 
+    /**
+     * Stores a value that the store deletes after some time, also if this client is closed. A later write of the key
+     * replaces the TTL with its own, or removes it. The key can stay longer, because each new leader of the cluster and
+     * each restart begin the TTL again. A user needs the permissions to read and to write the key.
+     *
+     * @param ttl positive; rounded up to whole seconds, and to the minimum of the store, which is 2 s by default
+     * @return the revision of the change
+     * @throws UnknownOutcomeException if the value may have been stored; it then has its TTL
+     */
+    default long put(String key, String value, Duration ttl) {
+        return put(Arguments.key(key), Arguments.utf8(value, "value"), ttl);
+    }
+
+    /** Like {@link #put(String, String, Duration)}, for bytes. */
+    default long put(Bytes key, Bytes value, Duration ttl) {
+        throw lacks("put with a TTL");
+    }
+
     /** Deletes a key, and returns whether it existed. */
     default boolean delete(String key) {
         return delete(Arguments.key(key));
@@ -138,6 +156,9 @@ public interface Quorate extends AutoCloseable {
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
      * called again with the new entry, as often as it takes. The change is never applied twice: after an
      * {@link UnknownOutcomeException} it was applied once or not at all.
+     *
+     * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
+     * other key loses its lease or TTL, as with a put.
      *
      * @param change gets the current entry, if any; runs on this thread, and may throw to leave the key as it is
      * @return the entry that was stored
@@ -213,7 +234,8 @@ public interface Quorate extends AutoCloseable {
      *
      * <p>Locks are not reentrant: two calls exclude each other, also on one thread. The keys are {@code NAME/LEASE}, so
      * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. As there, each key under {@code NAME/}
-     * counts: the lock {@code a} also waits for the lock {@code a/b}, and for an ordinary key {@code a/c}.
+     * counts: the lock {@code a} also waits for the lock {@code a/b}, and for an ordinary key {@code a/c}, which is
+     * logged. {@link NamedLocks} has reentrant locks with independent names.
      *
      * @throws QuorateException if the store refuses the key, as without permission or space
      * @throws IllegalStateException if this is closed, also during the wait
@@ -230,7 +252,7 @@ public interface Quorate extends AutoCloseable {
      * however short the wait is, so an unavailable store can delay the result for the
      * {@linkplain QuorateBuilder#timeLimit time limit}, and for 2 s more to delete the key.
      *
-     * @param wait zero or less not to wait for another holder
+     * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue
      * @return empty if the lock was not free in time, or the store has not answered
      */
     default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {
@@ -262,11 +284,12 @@ public interface Quorate extends AutoCloseable {
     /**
      * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the
      * key; if the process dies, it goes after the {@linkplain QuorateBuilder#ttl TTL}. If the key expires in an outage
-     * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end.
+     * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end. The client does
+     * not give the key up in an outage, however long that lasts.
      *
-     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client overwrites
-     * the key, its value stays, also when this registration is closed, and this one returns when the key is deleted. So
-     * of two registrations of one key the later one is visible, and the earlier one stands by.
+     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If a put or another client
+     * overwrites the key, its value stays, also when this registration is closed, and this one returns when the key is
+     * deleted. So of two registrations of one key the later one is visible, and the earlier one stands by.
      *
      * @throws QuorateException if the key is refused or not written within the time limit; nothing stays registered
      */
@@ -276,6 +299,19 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #register(String, String)}, for bytes. */
     Subscription register(Bytes key, Bytes value);
+
+    /**
+     * Like {@link #register(String, String)}, but the result can {@linkplain Registration#set(String) change the
+     * value}.
+     */
+    default Registration registration(String key, String value) {
+        return registration(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Like {@link #registration(String, String)}, for bytes. */
+    default Registration registration(Bytes key, Bytes value) {
+        throw lacks("registration");
+    }
 
     /**
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
@@ -302,4 +338,10 @@ public interface Quorate extends AutoCloseable {
      */
     @Override
     void close();
+
+    /** Returns the failure of a method that is newer than an implementation. */
+    private static UnsupportedOperationException lacks(String method) {
+        return new UnsupportedOperationException(
+                "this implementation of the store lacks the method " + method + "; implement or forward it");
+    }
 }

@@ -2,45 +2,122 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareResult;
+import dev.quorate.api.model.CompareTarget;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.StandingClaim;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /** A key that exists while its client lives. */
-final class RegisteredKey implements Subscription {
+final class RegisteredKey implements Registration {
+    private final Context context;
+    private final Bytes key;
     private final Tenure tenure;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletionStage<Void> ended;
+    private final Lock writing = new ReentrantLock();
+    private volatile CompletableFuture<Bytes> value; // incomplete while a new one is written
+    private volatile long lease; // the latest; 0 before the first grant
 
-    private RegisteredKey(Tenure tenure, StandingClaim claim) {
-        this.tenure = tenure;
+    private RegisteredKey(Context context, Bytes key, Bytes value) {
+        this.context = context;
+        this.key = key;
+        this.value = CompletableFuture.completedFuture(value);
+        tenure = new Tenure(context, "the registration of", key);
         ended = tenure.forUser(over);
-        tenure.endWith(claim, over);
     }
 
     /** Returns when the key is written. After a failure, a key that may have been written is deleted. */
-    static Subscription start(Context context, Bytes key, Bytes value) {
+    static Registration start(Context context, Bytes key, Bytes value) {
         if (Thread.currentThread().isInterrupted()) {
             throw Context.interrupted(new InterruptedException(), false);
         }
-        Tenure tenure = new Tenure(context);
+        RegisteredKey started = new RegisteredKey(context, key, value);
+        Tenure tenure = started.tenure;
         tenure.begin();
-        StandingClaim claim = tenure.claims.register(context.services(), key, value);
+        StandingClaim claim = tenure.claims.register(context.services(), key, () -> started.value, started::onLease);
         try {
             context.await(claim.entered(), context.client().limitNanos);
-            return new RegisteredKey(tenure, claim);
+            tenure.endWith(claim, started.over);
+            return started;
         } catch (InterruptedException e) {
             tenure.end(0);
             throw Context.interrupted(e, true);
         } catch (TimeoutException e) {
             tenure.end(0);
-            throw Context.failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), true);
+            throw context.timeout(started.lease != 0); // without a lease, the key was not sent
         } catch (QuorateException e) {
             tenure.end(0);
             context.requireOpen();
             throw e;
+        }
+    }
+
+    private void onLease(Claim claim, long id) {
+        lease = id;
+        context.client().registrations.put(id, this);
+        var unused = claim.revoked()
+                .whenComplete((done, failure) -> context.client().registrations.remove(id));
+    }
+
+    /** Commits the transaction of an update. If this client has registered the key, it stays so with the new value. */
+    static Txn.Result update(Context context, KeyValue read, Bytes next, Txn unchanged) {
+        RegisteredKey owner = context.client().registrations.get(read.lease());
+        if (owner == null || !owner.context.storedKey(owner.key).equals(context.storedKey(read.key()))) {
+            return unchanged.then(Txn.put(read.key(), next)).commit();
+        }
+        return owner.write(next, false, unchanged.then(Txn.put(read.key(), next).withLease(read.lease()))::commit);
+    }
+
+    @Override
+    public boolean set(Bytes next) {
+        Arguments.present(next, "value");
+        context.requireOpen();
+        if (over.isDone()) {
+            throw new IllegalStateException("the registration has ended");
+        }
+        return write(next, true, () -> putIfOwn(next, lease)).succeeded();
+    }
+
+    private Txn.Result putIfOwn(Bytes next, long id) {
+        return new Txn(context)
+                .when(Compare.number(key, CompareTarget.LEASE, CompareResult.EQUAL, id))
+                .then(Txn.put(key, next).withLease(id))
+                .commit();
+    }
+
+    /**
+     * Writes a new value. Meanwhile the claims wait for the outcome, so they write neither an outdated value nor one
+     * that the store has refused.
+     *
+     * @param always whether the value counts also if the conditions of the transaction are false
+     */
+    private Txn.Result write(Bytes next, boolean always, Supplier<Txn.Result> commit) {
+        try {
+            writing.lockInterruptibly();
+        } catch (InterruptedException e) {
+            throw Context.interrupted(e, false);
+        }
+        Bytes kept = value.join();
+        CompletableFuture<Bytes> outcome = new CompletableFuture<>();
+        value = outcome;
+        try {
+            Txn.Result result = commit.get();
+            kept = always || result.succeeded() ? next : kept;
+            return result;
+        } catch (UnknownOutcomeException e) {
+            kept = next;
+            throw e;
+        } finally {
+            outcome.complete(kept);
+            writing.unlock();
         }
     }
 

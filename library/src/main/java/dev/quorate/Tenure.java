@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claims;
 import dev.quorate.recipe.StandingClaim;
+import dev.quorate.recipe.WorkLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -13,14 +15,19 @@ import java.util.concurrent.TimeoutException;
 final class Tenure implements Tracked {
     final Context context;
     final Claims claims;
+    final WorkLog log;
 
-    /** Creates it; {@link #begin} must follow. */
-    Tenure(Context context) {
+    /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
+    Tenure(Context context, String kind, Bytes name) {
         this.context = context;
+        log = new WorkLog(
+                context.scheduler(),
+                () -> kind + " " + WorkLog.quote(context.storedKey(name).toUtf8()));
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),
-                !context.client().store.remote());
+                !context.client().store.remote(),
+                log);
     }
 
     void begin() {
@@ -77,6 +84,7 @@ final class Tenure implements Tracked {
             if (failure == null) {
                 outcome.complete(null);
             } else {
+                log.ended(failure, "start it again when the cause is removed");
                 outcome.completeExceptionally(failure);
             }
         });

@@ -13,10 +13,12 @@ import java.util.function.Supplier;
 final class Attempts {
     private final Scheduler scheduler;
     private final boolean embedded;
+    private final WorkLog log;
     private final List<Future<?>> pending = new ArrayList<>(); // guarded by this, like the next field
     private boolean canceled;
 
-    Attempts(Scheduler scheduler, boolean embedded) {
+    Attempts(Scheduler scheduler, boolean embedded, WorkLog log) {
+        this.log = log;
         this.embedded = embedded;
         this.scheduler = scheduler;
     }
@@ -43,6 +45,7 @@ final class Attempts {
                     if (failure == null) {
                         result.complete(answer);
                     } else if (!isFinalStop(failure) && Transients.ofRecipe(failure)) {
+                        log.failed(failure);
                         var unusedToo = pause(failures).thenRun(() -> attempt(call, result, failures + 1));
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /**
@@ -21,13 +24,14 @@ public final class Claims {
     private final Scheduler scheduler;
     private final long ttlSeconds;
     private final boolean embedded;
+    private final WorkLog log;
     private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
     private boolean closed;
 
-    /** Creates it for a remote cluster, with the TTL of each lease. */
+    /** Creates it for a remote cluster, with the TTL of each lease. It logs nothing. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
-        this(scheduler, ttlSeconds, false);
+        this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null));
     }
 
     /**
@@ -35,7 +39,8 @@ public final class Claims {
      *
      * @param embedded whether the services are those of one member, so that its stop ends all claims
      */
-    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded) {
+    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded, WorkLog log) {
+        this.log = log;
         this.embedded = embedded;
         this.scheduler = scheduler;
         this.ttlSeconds = ttlSeconds;
@@ -43,7 +48,17 @@ public final class Claims {
 
     /** Enters the queue of a lock or an election. A lock has an empty value. */
     public Claim enqueue(Services services, Bytes name, Bytes value) {
-        return start(services, claim -> claim.enqueue(name, value, ttlSeconds));
+        return enqueue(services, name, value, () -> true);
+    }
+
+    /**
+     * Like {@link #enqueue(Services, Bytes, Bytes)}, for a caller with limited time.
+     *
+     * @param waits asked before the key is written. If false, the claim enters only an empty queue; otherwise it has no
+     *     key and is never acquired. Callers that are about to give up would else refuse a free lock to each other
+     */
+    public Claim enqueue(Services services, Bytes name, Bytes value, BooleanSupplier waits) {
+        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, waits));
     }
 
     /**
@@ -53,23 +68,28 @@ public final class Claims {
      *     loss, the next campaign waits for that too
      */
     public StandingClaim lead(Services services, Bytes name, Bytes value, Function<Claim, CompletionStage<?>> task) {
-        return start(new StandingClaim(scheduler, embedded, first -> enqueue(services, name, value), task));
+        return start(new StandingClaim(scheduler, embedded, log, first -> enqueue(services, name, value), task));
     }
 
     /**
      * Keeps a key in the store. Only the first write replaces a key that exists. If another client overwrites the key,
      * its value stays until the key is deleted, so two registrations of one key do not fight.
+     *
+     * @param value returns the present value. While the owner writes a new one, the result waits for the outcome
+     * @param onLease called with each claim and its lease, before that claim asks for the value
      */
-    public StandingClaim register(Services services, Bytes key, Bytes value) {
+    public StandingClaim register(
+            Services services, Bytes key, Supplier<CompletableFuture<Bytes>> value, ObjLongConsumer<Claim> onLease) {
         return start(new StandingClaim(
                 scheduler,
                 embedded,
-                first -> start(services, claim -> claim.occupy(key, value, ttlSeconds, first)),
+                log,
+                first -> start(services, claim -> claim.occupy(key, value, ttlSeconds, first, onLease)),
                 Claim::lost));
     }
 
     private Claim start(Services services, Consumer<Claim> begin) {
-        Claim claim = new Claim(services, scheduler, embedded);
+        Claim claim = new Claim(services, scheduler, embedded, log);
         if (add(unrevoked, claim, claim.revoked())) {
             begin.accept(claim);
         } else {
@@ -113,7 +133,7 @@ public final class Claims {
             closed = true;
         }
         List<Claim> all = copy(unrevoked);
-        all.forEach(Claim::lose);
+        all.forEach(Claim::close);
         copy(standing).forEach(StandingClaim::close);
         return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
     }

@@ -10,6 +10,7 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.RangeRequest;
@@ -19,6 +20,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Queue of participants, the base of locks and elections. Each participant creates a key under a common prefix. The
@@ -33,8 +35,15 @@ final class KeyQueue {
     private final Kv kv;
     private final Watches watches;
     private final Leases leases;
+    private final Consumer<KeyValue> onWait;
 
     KeyQueue(Kv kv, Watches watches, Leases leases) {
+        this(kv, watches, leases, predecessor -> {});
+    }
+
+    /** Creates a queue that reports each key for whose deletion a participant begins to wait. */
+    KeyQueue(Kv kv, Watches watches, Leases leases, Consumer<KeyValue> onWait) {
+        this.onWait = onWait;
         this.kv = kv;
         this.watches = watches;
         this.leases = leases;
@@ -82,6 +91,7 @@ final class KeyQueue {
             if (last.kvs().isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
+            onWait.accept(last.kvs().get(0));
             Bytes predecessor = last.kvs().get(0).key();
             return awaitDeletion(predecessor, last.header().revision(), until)
                     .thenCompose(gone -> awaitTurn(name, createRevisionMax, until));

@@ -29,6 +29,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final long id;
     private final Scheduler scheduler;
     private final boolean exclusive;
+    private final WorkLog log;
     private final Consumer<LeaseKeepAliveResponse> onRenewal;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private long validUntilNanos; // guarded by this, like the fields below
@@ -43,8 +44,10 @@ public final class LeaseKeeper implements AutoCloseable {
             long id,
             Scheduler scheduler,
             boolean exclusive,
+            WorkLog log,
             Consumer<LeaseKeepAliveResponse> onRenewal) {
         this.exclusive = exclusive;
+        this.log = log;
         this.leases = leases;
         this.id = id;
         this.scheduler = scheduler;
@@ -53,17 +56,17 @@ public final class LeaseKeeper implements AutoCloseable {
 
     /** Grants a lease and keeps it. */
     public static CompletableFuture<LeaseKeeper> grant(Leases leases, long ttlSeconds, Scheduler scheduler) {
-        return grant(leases, ttlSeconds, scheduler, true);
+        return grant(leases, ttlSeconds, scheduler, true, new WorkLog(scheduler, null));
     }
 
     static CompletableFuture<LeaseKeeper> grant(
-            Leases leases, long ttlSeconds, Scheduler scheduler, boolean exclusive) {
+            Leases leases, long ttlSeconds, Scheduler scheduler, boolean exclusive, WorkLog log) {
         CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
         long sentNanos = scheduler.nanos();
         then(
                 leases.grant(new LeaseGrantRequest(ttlSeconds, 0)),
                 result,
-                granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, response -> {})
+                granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, log, response -> log.succeeded())
                         .start(sentNanos, granted.ttlSeconds(), result));
         return result;
     }
@@ -77,7 +80,7 @@ public final class LeaseKeeper implements AutoCloseable {
     public static CompletableFuture<LeaseKeeper> keep(
             Leases leases, long id, Scheduler scheduler, Consumer<LeaseKeepAliveResponse> onRenewal) {
         CompletableFuture<LeaseKeeper> result = new CompletableFuture<>();
-        new LeaseKeeper(leases, id, scheduler, true, onRenewal).renewFirst(result);
+        new LeaseKeeper(leases, id, scheduler, true, new WorkLog(scheduler, null), onRenewal).renewFirst(result);
         return result;
     }
 
@@ -141,7 +144,12 @@ public final class LeaseKeeper implements AutoCloseable {
         if (!wanted) {
             call.cancel(false);
         }
-        var unused = call.whenComplete((response, failure) -> renewed(sentNanos, failure == null ? response : null));
+        var unused = call.whenComplete((response, failure) -> {
+            if (failure != null && isHeld()) {
+                log.failed(failure);
+            }
+            renewed(sentNanos, failure == null ? response : null);
+        });
     }
 
     private void renewed(long sentNanos, @Nullable LeaseKeepAliveResponse response) {

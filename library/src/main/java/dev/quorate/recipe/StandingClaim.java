@@ -26,6 +26,7 @@ public final class StandingClaim {
     private final Function<Boolean, Claim> claims;
     private final Function<Claim, CompletionStage<?>> task;
     private final Attempts pauses;
+    private final WorkLog log;
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<Claim> unrevoked = new ArrayList<>(); // guarded by this, like the next field
@@ -40,12 +41,14 @@ public final class StandingClaim {
     StandingClaim(
             Scheduler scheduler,
             boolean embedded,
+            WorkLog log,
             Function<Boolean, Claim> claims,
             Function<Claim, CompletionStage<?>> task) {
         this.scheduler = scheduler;
         this.claims = claims;
         this.task = task;
-        this.pauses = new Attempts(scheduler, embedded);
+        this.pauses = new Attempts(scheduler, embedded, log);
+        this.log = log;
     }
 
     void claim(int failures) {
@@ -71,6 +74,9 @@ public final class StandingClaim {
                             && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
                         end(EtcdException.causeOf(failure));
                     } else {
+                        if (failure != null && !ended.isDone()) {
+                            log.failed(failure);
+                        }
                         int recent = scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0;
                         var unusedToo = pauses.pause(recent).thenRun(() -> claim(recent + 1));
                     }

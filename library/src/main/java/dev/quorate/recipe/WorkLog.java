@@ -21,7 +21,7 @@ public final class WorkLog {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Scheduler scheduler;
-    private final Supplier<String> work;
+    private final @Nullable Supplier<String> work;
     private long firstFailureNanos; // guarded by this, like the fields below
     private long failures;
     private boolean reported;
@@ -29,9 +29,10 @@ public final class WorkLog {
     /**
      * Creates it.
      *
-     * @param work returns the subject of each message, such as {@code the view of "a/"}; see {@link #quote}
+     * @param work returns the subject of each message, such as {@code the view of "a/"}; see {@link #quote}. Null to
+     *     log nothing, for a caller that reports by itself
      */
-    public WorkLog(Scheduler scheduler, Supplier<String> work) {
+    public WorkLog(Scheduler scheduler, @Nullable Supplier<String> work) {
         this.scheduler = scheduler;
         this.work = work;
     }
@@ -94,6 +95,8 @@ public final class WorkLog {
     }
 
     private void log(Level level, String predicate, @Nullable Throwable thrown) {
-        System.getLogger("dev.quorate.Quorate").log(level, oneLine(work.get() + " " + predicate), thrown);
+        if (work != null) {
+            System.getLogger("dev.quorate.Quorate").log(level, oneLine(work.get() + " " + predicate), thrown);
+        }
     }
 }

@@ -9,6 +9,8 @@ import dev.quorate.api.error.EtcdException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +22,7 @@ class ClaimsTest {
     private static final Bytes NAME = Bytes.utf8("m");
 
     private final LeasedStore store = new LeasedStore();
-    private final Claims claims = new Claims(store, 10, true);
+    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null));
 
     @AfterEach
     void leavesNoTimerAndNoWatcher() {
@@ -34,7 +36,15 @@ class ClaimsTest {
     }
 
     private StandingClaim register(String value) {
-        return claims.register(store.services, NAME, Bytes.utf8(value));
+        return register(() -> value);
+    }
+
+    private StandingClaim register(Supplier<String> value) {
+        return claims.register(
+                store.services,
+                NAME,
+                () -> CompletableFuture.completedFuture(Bytes.utf8(value.get())),
+                (claim, lease) -> {});
     }
 
     private List<String> values() {
@@ -94,6 +104,19 @@ class ClaimsTest {
         assertThat(claim.isHeld()).isFalse();
         assertThat(store.keys).isEmpty();
         assertThat(store.leases).isEmpty();
+    }
+
+    @Test
+    void aCallerThatWillNotWaitRecognizesItsOwnKeyAfterAnUnknownOutcome() {
+        store.loseNextAnswer("txn");
+        Claim first = claims.enqueue(store.services, NAME, Bytes.EMPTY, () -> false);
+        Claim second = claims.enqueue(store.services, NAME, Bytes.EMPTY, () -> false);
+        store.pass(1000);
+        assertThat(first.isHeld()).isTrue();
+        assertThat(second.entered()).isCompleted();
+        assertThat(store.revision).isEqualTo(2);
+        first.release();
+        assertThat(second.acquired()).isNotDone();
     }
 
     @Test
@@ -245,6 +268,34 @@ class ClaimsTest {
         store.revoke(1);
         store.pass(3500);
         assertThat(values()).containsExactly("a");
+    }
+
+    @Test
+    void aRegistrationCorrectsAValueThatHasChangedDuringItsWrite() {
+        AtomicReference<String> value = new AtomicReference<>("a");
+        Runnable arrive = store.delayNext("txn");
+        register(value::get);
+        value.set("b");
+        arrive.run();
+        assertThat(values()).containsExactly("b");
+    }
+
+    @Test
+    void aRegistrationCorrectsARestoredValueButNoLaterWrite() {
+        AtomicReference<String> value = new AtomicReference<>("a");
+        register(value::get);
+        value.set("b"); // as if the store had lost this write
+        store.endWatchers(0);
+        store.pass(1000);
+        assertThat(values()).containsExactly("b");
+        assertThat(store.revision).isEqualTo(3);
+
+        value.set("c");
+        Runnable arrive = store.delayNext("txn");
+        store.endWatchers(0);
+        register("other");
+        arrive.run();
+        assertThat(values()).containsExactly("other");
     }
 
     @Test

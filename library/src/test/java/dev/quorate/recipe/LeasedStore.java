@@ -5,6 +5,8 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
@@ -148,13 +150,20 @@ final class LeasedStore implements Scheduler {
     }
 
     private TxnResponse txn(TxnRequest request) {
-        boolean absent = request.compares().stream()
-                .noneMatch(compare -> keys.containsKey(compare.range().key()));
+        boolean holds = request.compares().stream().allMatch(this::holds);
         List<ResponseOp> responses = new ArrayList<>();
-        for (RequestOp op : absent ? request.success() : request.failure()) {
+        for (RequestOp op : holds ? request.success() : request.failure()) {
             responses.add(op instanceof PutRequest put ? put(put) : range((RangeRequest) op));
         }
-        return new TxnResponse(header(), absent, responses);
+        return new TxnResponse(header(), holds, responses);
+    }
+
+    /** Claims ask whether keys are absent, or unchanged. */
+    private boolean holds(Compare compare) {
+        KeyValue found = keys.get(compare.range().key());
+        return compare.target() == CompareTarget.MOD
+                ? found != null && found.modRevision() == compare.number()
+                : keys.keySet().stream().noneMatch(compare.range()::contains);
     }
 
     private PutResponse put(PutRequest put) {

@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.StandingClaim;
+import java.util.concurrent.CompletableFuture;
 
 /** Registration of a key of its own, which must return after each loss. */
 final class RegistrationUse implements Use {
@@ -18,7 +19,8 @@ final class RegistrationUse implements Use {
         this.app = app;
         this.holds = holds;
         this.key = key;
-        registration = app.claims.register(app.services, key, Bytes.utf8(app.name));
+        registration = app.claims.register(
+                app.services, key, () -> CompletableFuture.completedFuture(Bytes.utf8(app.name)), (claim, lease) -> {});
     }
 
     @Override

@@ -6,14 +6,16 @@ import static dev.quorate.tests.client.Results.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.Change;
 import dev.quorate.Entry;
 import dev.quorate.Hold;
 import dev.quorate.HoldLostException;
+import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
+import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.RangeRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 
 /** Locks, leadership and registration. */
@@ -59,11 +62,7 @@ abstract class HoldCases extends QuorateCases {
     }
 
     private void revokeLeaseOf(Bytes key) {
-        long lease = get(store.services().kv().range(RangeRequest.of(key)))
-                .kvs()
-                .get(0)
-                .lease();
-        get(store.services().leases().revoke(lease));
+        get(store.services().leases().revoke(leaseOf(key)));
     }
 
     private static Bytes keyOf(Hold hold) {
@@ -109,6 +108,19 @@ abstract class HoldCases extends QuorateCases {
         }
         client.tryLock(name, Duration.ofSeconds(Long.MIN_VALUE)).orElseThrow().close();
         client.tryLock(name, Duration.ofSeconds(Long.MAX_VALUE)).orElseThrow().close();
+    }
+
+    @Test
+    void aCallerThatWillNotWaitTakesNoPlaceInTheQueue() throws Exception {
+        BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
+        Hold hold = client.lock(name);
+        store.watch(prefix, changes::addAll);
+        assertThat(client.tryLock(name, Duration.ZERO)).isEmpty();
+        assertThat(client.tryLock(name, Duration.ofNanos(1))).isEmpty();
+        hold.close();
+        Change first = changes.take();
+        assertThat(first.keyBytes()).isEqualTo(keyOf(hold));
+        assertThat(first.deleted()).isTrue();
     }
 
     @Test
@@ -285,6 +297,82 @@ abstract class HoldCases extends QuorateCases {
         awaitValue("a");
         registration.close();
         assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    void anUpdateChangesTheValueOfAnOwnRegistration() {
+        Subscription registration = client.namespace(prefix).register("m", "starting");
+        client.update(name, now -> "ready");
+        assertThat(leaseOf(Bytes.utf8(name))).isNotZero();
+        store.delete(name);
+        awaitValue("ready");
+        client.update(name, now -> "stopping");
+        registration.close();
+        assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    void aRegistrationKeepsItsLatestValue() {
+        Registration registration = client.namespace(prefix).registration("m", "starting");
+        long lease = leaseOf(Bytes.utf8(name));
+        assertThat(registration.set("ready")).isTrue();
+        assertThat(store.get(name).map(Entry::text)).hasValue("ready");
+        assertThat(leaseOf(Bytes.utf8(name))).isEqualTo(lease);
+
+        assertThatThrownBy(() -> registration.set("x".repeat(1_700_000))).isExactlyInstanceOf(QuorateException.class);
+        revokeLeaseOf(Bytes.utf8(name));
+        awaitValue("ready");
+        store.delete(name);
+        registration.set("between");
+        awaitValue("between");
+
+        store.put(name, "other");
+        assertThat(registration.set("standing by")).isFalse();
+        assertThat(store.get(name).map(Entry::text)).hasValue("other");
+        store.delete(name);
+        awaitValue("standing by");
+
+        registration.close();
+        assertThatThrownBy(() -> registration.set("late")).isInstanceOf(IllegalStateException.class);
+        assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("LockNotBeforeTry") // closing the client releases all locks
+    void namedLocksAreReentrantAndIndependent() throws Exception {
+        NamedLocks locks = new NamedLocks(client, prefix);
+        Lock outer = locks.get("a/c");
+        outer.lock();
+        assertThat(locks.get("a/c").tryLock()).isTrue();
+        assertThat(locks.get("a%2Fc").tryLock()).isTrue();
+        assertThat(locks.get("a/c/e").tryLock()).isTrue();
+        outer.unlock();
+        assertThat(inBackground(outer::tryLock).get()).isFalse();
+        assertThat(new NamedLocks(store, prefix).get("a/c").tryLock()).isFalse();
+        outer.unlock();
+        assertThatThrownBy(outer::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        assertThat(inBackground(outer::tryLock).get()).isTrue();
+    }
+
+    /** Released versions of the Spring starter take these locks. */
+    @Test
+    void namedLocksKeepTheirKeys() throws Exception {
+        Lock lock = new NamedLocks(client, prefix).get("50%/a");
+        Hold earlier = store.lock(key("50%25%2Fa"));
+        assertThat(lock.tryLock()).isFalse();
+        earlier.close();
+        assertThat(lock.tryLock()).isTrue();
+        assertThat(store.tryLock(key("50%25%2Fa"), Duration.ZERO)).isEmpty();
+        lock.unlock();
+        assertThat(store.list(prefix)).isEmpty();
+    }
+
+    @Test
+    void anUpdateKeepsNoOtherLease() {
+        Subscription registration = client.register(name, "a");
+        store.update(name, now -> "b");
+        registration.close();
+        assertThat(store.get(name).map(Entry::text)).hasValue("b");
     }
 
     @Test

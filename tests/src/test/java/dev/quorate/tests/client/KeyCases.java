@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.client;
 
+import static dev.quorate.api.waiting.Conditions.await;
+import static dev.quorate.tests.client.Results.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,7 +16,10 @@ import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RequestOp;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,6 +42,50 @@ abstract class KeyCases extends QuorateCases {
         assertThat(entry.revision()).isEqualTo(revision);
         assertThat(store.delete(key("a"))).isTrue();
         assertThat(store.delete(key("a"))).isFalse();
+        assertThat(store.get(key("a"))).isEmpty();
+    }
+
+    private long grantedSeconds(long lease) {
+        return get(store.services().leases().timeToLive(lease, false)).grantedTtlSeconds();
+    }
+
+    @Test
+    void aKeyWithATtlHasALeaseThatOutlivesItsClient() {
+        Quorate client = another();
+        long revision = client.namespace(prefix).put("a", "1", Duration.ofMillis(599_001));
+        client.close();
+        Bytes key = Bytes.utf8(key("a"));
+        assertThat(store.get(key)).hasValue(new Entry(key, Bytes.utf8("1"), revision));
+        assertThat(grantedSeconds(leaseOf(key))).isEqualTo(600);
+        store.put(key("a"), "2");
+        assertThat(leaseOf(key)).isZero();
+    }
+
+    @Test
+    void aPutWithATtlRevokesOnlyTheEmptyLeaseOfAnEarlierOne() {
+        Duration hour = Duration.ofHours(1);
+        Bytes key = Bytes.utf8(key("a"));
+        long foreign = get(store.services().leases().grant(new LeaseGrantRequest(3600, 0)))
+                .id();
+        store.txn().then(Txn.put(key("a"), "0").withLease(foreign)).commit();
+        store.put(key("a"), "1", hour);
+        store.txn().then(Txn.put(key("b"), "shares").withLease(leaseOf(key))).commit();
+        store.put(key("a"), "2", hour);
+        long replaced = leaseOf(key);
+        another().namespace(prefix).put("a", "3", hour.multipliedBy(2));
+        await("the revocation", () -> grantedSeconds(replaced) == 0);
+        assertThat(grantedSeconds(leaseOf(key))).isEqualTo(7200);
+        assertThat(grantedSeconds(foreign)).isEqualTo(3600);
+        assertThat(store.list(prefix).map(Entry::text)).containsExactly("3", "shares");
+    }
+
+    @Test
+    void refusesATtlThatCannotBeKept() {
+        assertThatIllegalArgumentException().isThrownBy(() -> store.put(key("a"), "", Duration.ZERO));
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> store.put(key("a"), "", ChronoUnit.FOREVER.getDuration()))
+                .isExactlyInstanceOf(QuorateException.class)
+                .withMessageContaining("too large lease TTL");
         assertThat(store.get(key("a"))).isEmpty();
     }
 

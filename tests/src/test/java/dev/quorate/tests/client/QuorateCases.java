@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.client;
 
+import static dev.quorate.tests.client.Results.get;
+
 import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.RangeRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +36,13 @@ abstract class QuorateCases {
 
     final String key(String name) {
         return prefix + name;
+    }
+
+    final long leaseOf(Bytes key) {
+        return get(store.services().kv().range(RangeRequest.of(key)))
+                .kvs()
+                .get(0)
+                .lease();
     }
 
     /** Opens another client of the same store, which is closed after the case. */

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import org.apiguardian.api.API;
+
+/**
+ * Locks of a store as {@link Lock}, reentrant for each thread and with independent names. Thread-safe.
+ *
+ * <p>Threads of one process wait in the queue of the store like any others, so the locks are fair, and an instance
+ * remembers only those that are held. Two instances exclude each other like two processes, also on one thread, so a
+ * program needs one for each prefix.
+ *
+ * <p>A lock can be {@linkplain Hold lost}. Its owner then gets {@link HoldLostException} when it locks again, and from
+ * its last {@code unlock}. The locks have no conditions.
+ */
+@API(status = API.Status.EXPERIMENTAL)
+public final class NamedLocks {
+    private record Owner(String name, Thread thread) {}
+
+    private record Held(Hold hold, long depth) {}
+
+    private interface Acquisition {
+        Optional<Hold> run() throws InterruptedException;
+    }
+
+    private final Quorate store;
+    private final String prefix;
+
+    /** Only the thread of an entry reads or changes it. */
+    private final Map<Owner, Held> held = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the locks of a prefix.
+     *
+     * @param prefix start of all their keys, such as {@code locks/}. It should contain no other keys
+     */
+    public NamedLocks(Quorate store, String prefix) {
+        this.store = Arguments.present(store, "store");
+        this.prefix = Arguments.present(prefix, "prefix");
+    }
+
+    /** Returns the lock with a name, which may be any text. This is cheap, and all results for a name are one lock. */
+    public Lock get(String name) {
+        // In the store, the lock a would also wait for the lock a/b.
+        return new NamedLock(
+                prefix + Arguments.present(name, "name").replace("%", "%25").replace("/", "%2F"));
+    }
+
+    /** Returns the number of locks that this instance remembers. */
+    @API(status = API.Status.INTERNAL)
+    public int size() {
+        return held.size();
+    }
+
+    private final class NamedLock implements Lock {
+        private final String name;
+
+        NamedLock(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void lock() {
+            enterDespiteInterrupts(() -> Optional.of(store.lock(name)));
+        }
+
+        @Override
+        public void lockInterruptibly() throws InterruptedException {
+            enter(() -> Optional.of(store.lock(name)));
+        }
+
+        @Override
+        public boolean tryLock() {
+            return enterDespiteInterrupts(() -> store.tryLock(name, Duration.ZERO));
+        }
+
+        @Override
+        public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+            return enter(() -> store.tryLock(name, Duration.ofNanos(unit.toNanos(time))));
+        }
+
+        private boolean enterDespiteInterrupts(Acquisition acquisition) {
+            boolean interrupted = false;
+            try {
+                while (true) {
+                    try {
+                        return enter(acquisition);
+                    } catch (InterruptedException e) {
+                        interrupted = true;
+                        Thread.interrupted(); // the next attempt needs a clear flag
+                    }
+                }
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        private boolean enter(Acquisition acquisition) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            Owner owner = new Owner(name, Thread.currentThread());
+            Held before = held.get(owner);
+            if (before == null) {
+                Optional<Hold> hold = acquisition.run();
+                hold.ifPresent(acquired -> held.put(owner, new Held(acquired, 1)));
+                return hold.isPresent();
+            } else if (!before.hold().isHeld()) {
+                throw new HoldLostException("the lock " + name + " is lost; unlock it before locking it again");
+            }
+            held.put(owner, new Held(before.hold(), before.depth() + 1));
+            return true;
+        }
+
+        @Override
+        public void unlock() {
+            Owner owner = new Owner(name, Thread.currentThread());
+            Held before = held.get(owner);
+            if (before == null) {
+                throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
+            } else if (before.depth() > 1) {
+                held.put(owner, new Held(before.hold(), before.depth() - 1));
+            } else {
+                held.remove(owner);
+                before.hold().close();
+            }
+        }
+
+        @Override
+        public Condition newCondition() {
+            throw new UnsupportedOperationException("a lock of Quorate has no conditions");
+        }
+
+        @Override
+        public String toString() {
+            return "the lock " + name;
+        }
+    }
+}
