@@ -30,7 +30,7 @@ class OneAddressTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Balancer balancer = new Balancer();
     private final RemoteServices client = RemoteServices.create(
-            List.of("all"), url -> url.equals("all") ? balancer : cluster.member(url), cluster.settings());
+            List.of("balancer"), url -> url.equals("balancer") ? balancer : cluster.member(url), cluster.settings());
 
     @ParameterizedTest
     @EnumSource(names = {"FROZEN", "LEADERLESS"})
@@ -90,7 +90,7 @@ class OneAddressTest {
     void connectsAgainIfTheOtherEndpointIsDown() {
         cluster.await(client.kv().range(GET), 10);
         cluster.member("d").set(State.DOWN);
-        client.setEndpoints(List.of("all", "d"));
+        client.setEndpoints(List.of("balancer", "d"));
         cluster.a.set(State.LEADERLESS);
         cluster.await(client.kv().put(PUT), 100);
     }
@@ -103,6 +103,22 @@ class OneAddressTest {
         }
         cluster.time.pass(9000);
         assertThat(balancer.disconnects).isBetween(5, 19);
+    }
+
+    @Test
+    void reportsOnceThatAConnectedEndpointKeepsRefusingStreams() {
+        for (int i = 0; i < 12; i++) {
+            cluster.a.script.add(call -> call.end(FakeChannel.unavailable("no stream is free"), true));
+        }
+        for (int i = 0; i < 2; i++) {
+            client.watches().open(() -> {}).create(WatchTest.request("k", 0));
+        }
+        cluster.time.pass(200);
+        assertThat(client.outage()).isEqualTo("cannot start a call at balancer: no stream is free");
+
+        cluster.time.pass(5000);
+        assertThat(client.outage()).isEmpty();
+        assertThat(cluster.warnings).containsExactly("cannot start a call at balancer: no stream is free");
     }
 
     /** Leads each new connection to the next member. */

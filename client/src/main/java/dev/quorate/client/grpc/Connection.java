@@ -14,11 +14,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +31,17 @@ import org.jspecify.annotations.Nullable;
  * minutes between attempts, hide their results, and wait without end for a silent server. Thread-safe.
  */
 final class Connection {
+    /** Start of the text of a failure to connect. */
+    final String purpose;
+
     private final ManagedChannel channel;
     private final CompletableFuture<Void> established = new CompletableFuture<>();
     private final Set<GrpcCall> calls = ConcurrentHashMap.newKeySet();
+    private final Set<GrpcCall> lasting = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile @Nullable EtcdException abortion;
 
-    Connection(ManagedChannel channel) {
+    Connection(ManagedChannel channel, String purpose) {
+        this.purpose = purpose;
         this.channel = channel;
     }
 
@@ -68,16 +78,26 @@ final class Connection {
 
     /** Only the status of a call has the cause. This call fails without reaching the network. */
     private void askForCause() {
+        startEmptyCall(status -> fail(new EtcdException(StatusCode.UNAVAILABLE, GrpcCall.textOf(status))))
+                .halfClose();
+    }
+
+    /** Runs a task once the thread of the transport has handled the calls that were started before. */
+    void afterQueuedWork(Runnable task) {
+        startEmptyCall(status -> task.run()).cancel("not needed", null);
+    }
+
+    private ClientCall<Bytes, Bytes> startEmptyCall(Consumer<Status> onEnd) {
         ClientCall<Bytes, Bytes> call = newCall("grpc.health.v1.Health/Check", Method.Kind.UNARY, CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        fail(new EtcdException(StatusCode.UNAVAILABLE, GrpcCall.textOf(status)));
+                        onEnd.accept(status);
                     }
                 },
                 new Metadata());
-        call.halfClose();
+        return call;
     }
 
     private void fail(EtcdException cause) {
@@ -104,11 +124,38 @@ final class Connection {
 
     void add(GrpcCall call) {
         calls.add(call);
+        if (call.isLasting()) {
+            lasting.add(call);
+        }
     }
 
     void remove(GrpcCall call) {
         calls.remove(call);
+        if (call.isLasting()) {
+            lasting.remove(call);
+        }
         closeIfDrained();
+    }
+
+    int lastingCount() {
+        return lasting.size();
+    }
+
+    /** Returns the lasting calls, the oldest first. */
+    List<GrpcCall> lasting() {
+        return List.copyOf(lasting);
+    }
+
+    Optional<GrpcCall> anyWaiting() {
+        return calls.stream().filter(call -> !call.isSent()).findAny();
+    }
+
+    /** Returns whether a call waits for a stream, and no call that has one will end by itself. */
+    boolean isBlocked(GrpcCall call) {
+        return !call.isSent()
+                && calls.contains(call)
+                && isReady()
+                && calls.stream().allMatch(each -> each.isLasting() || !each.isSent());
     }
 
     /** After a GOAWAY, grpc-java leaves it to the server to close the socket. */

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.rpc.ElectionMethods;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.CallOptions;
@@ -102,6 +103,15 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
 
     private boolean isUnary() {
         return method.kind() == Method.Kind.UNARY;
+    }
+
+    /** Returns whether the call stays open as long as the client wants, and can be resumed. */
+    boolean isLasting() {
+        return method.kind() == Method.Kind.BIDI_STREAMING || method.name().equals(ElectionMethods.OBSERVE.name());
+    }
+
+    boolean isSent() {
+        return headersSent;
     }
 
     private EtcdException tooLarge(Bytes request) {
@@ -208,6 +218,10 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         EtcdException failure = ownFailure;
         if (failure == null && !status.isOk()) {
             failure = refused ? new EtcdException(StatusCode.UNAVAILABLE, text) : failureOf(status);
+        }
+        String purpose = Objects.requireNonNull(connection).purpose;
+        if (failure != null && failure.code() == StatusCode.UNAVAILABLE && !hasStream && !purpose.isEmpty()) {
+            failure = new EtcdException(StatusCode.UNAVAILABLE, purpose + failure.getMessage());
         }
         finish(failure, refused || !hasStream);
     }

@@ -23,7 +23,10 @@ import javax.net.ssl.TrustManager;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Calls to one endpoint through grpc-java. Listeners run on the threads of the transport. Thread-safe. */
+/**
+ * Calls to one endpoint through grpc-java. They share one connection; lasting ones beyond its limit of streams get
+ * further connections. Listeners run on the threads of the transport. Thread-safe.
+ */
 @API(status = API.Status.INTERNAL)
 public final class GrpcChannel implements Channel {
     private static final int METADATA_BYTES_MAX = 1 << 20;
@@ -38,6 +41,8 @@ public final class GrpcChannel implements Channel {
     private final boolean tls;
     private final GrpcSettings settings;
     private final Transport transport;
+    private final StreamLimit limit = new StreamLimit();
+    private final List<Connection> further = new ArrayList<>(); // guarded by this
     private final List<Connection> connections = new ArrayList<>(); // with those that drain; guarded by this
     private volatile @Nullable Connection current; // changed under the lock
     private boolean closed; // guarded by this
@@ -112,11 +117,15 @@ public final class GrpcChannel implements Channel {
         Connection connection;
         try {
             connection = connection();
+            if (call.isLasting() && !limit.hasRoom(connection)) {
+                connection = furtherConnection();
+            }
         } catch (EtcdException e) {
             call.refuse(e);
             return call;
         }
         call.start(connection, request);
+        limit.observe(connection, call);
         return call;
     }
 
@@ -127,19 +136,40 @@ public final class GrpcChannel implements Channel {
         }
         Connection fresh;
         synchronized (this) {
-            if (closed) {
-                throw closing();
-            }
             known = current;
             if (known != null && known.isUsable()) {
                 return known;
             }
-            fresh = new Connection(build());
-            connections.removeIf(Connection::isTerminated);
-            connections.add(fresh);
+            fresh = add("");
             current = fresh;
         }
         fresh.open(settings.connectTimeout());
+        return fresh;
+    }
+
+    private Connection furtherConnection() {
+        Connection fresh;
+        synchronized (this) {
+            further.removeIf(each -> !each.isUsable());
+            for (Connection each : further) {
+                if (limit.hasRoom(each)) {
+                    return each;
+                }
+            }
+            fresh = add(limit.describe() + ", and a further connection has failed: ");
+            further.add(fresh);
+        }
+        fresh.open(settings.connectTimeout());
+        return fresh;
+    }
+
+    private synchronized Connection add(String purpose) {
+        if (closed) {
+            throw closing();
+        }
+        Connection fresh = new Connection(build(), purpose);
+        connections.removeIf(Connection::isTerminated);
+        connections.add(fresh);
         return fresh;
     }
 
@@ -174,6 +204,7 @@ public final class GrpcChannel implements Channel {
         List<Connection> open;
         synchronized (this) {
             current = null;
+            further.clear();
             open = List.copyOf(connections);
         }
         open.forEach(Connection::drain);

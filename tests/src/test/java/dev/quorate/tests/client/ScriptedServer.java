@@ -111,6 +111,11 @@ final class ScriptedServer implements AutoCloseable {
         silent = true;
     }
 
+    /** Refuses later connections, and keeps the open ones. */
+    void refuseConnections() throws IOException {
+        listener.close();
+    }
+
     /** Sets the receiver of all requests. It runs on the thread that reads their connection. */
     void onRequest(BiConsumer<Stream, Bytes> receiver) {
         script = receiver;

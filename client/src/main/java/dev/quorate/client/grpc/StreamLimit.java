@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out how many streams a server allows on a connection, and keeps a quarter of them free of lasting calls.
+ *
+ * <p>grpc-java does not tell the limit; it only holds back the calls beyond it. So the limit counts as reached when a
+ * call stays unsent although the transport runs, and all calls that were sent are lasting. Thread-safe.
+ */
+final class StreamLimit {
+    private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final Set<Connection> observed = ConcurrentHashMap.newKeySet();
+    private volatile int limit = Integer.MAX_VALUE;
+
+    /** Returns whether a connection may take a further lasting call. */
+    boolean hasRoom(Connection connection) {
+        return connection.lastingCount() < lastingMax();
+    }
+
+    private int lastingMax() {
+        return (int) Math.max(1, limit * 3L / 4);
+    }
+
+    String describe() {
+        return "the server allows only " + limit + " streams on a connection";
+    }
+
+    /** Makes sure that a call that has just started does not wait without end for a stream. */
+    void observe(Connection connection, GrpcCall call) {
+        if (connection.lastingCount() == 0 || !observed.add(connection)) {
+            return;
+        }
+        LATER.execute(() -> {
+            if (!connection.isBlocked(call)) {
+                observeNext(connection);
+                return;
+            }
+            connection.afterQueuedWork(() -> LATER.execute(() -> {
+                if (connection.isBlocked(call)) {
+                    makeRoom(connection);
+                }
+                observeNext(connection);
+            }));
+        });
+    }
+
+    private void observeNext(Connection connection) {
+        observed.remove(connection);
+        connection.anyWaiting().ifPresent(call -> observe(connection, call));
+    }
+
+    /** Ends the newest lasting calls, which the client resumes on further connections. */
+    private void makeRoom(Connection connection) {
+        List<GrpcCall> lasting = connection.lasting();
+        long sent = lasting.stream().filter(GrpcCall::isSent).count();
+        if (sent > 0) {
+            limit = (int) sent;
+            EtcdException full = new EtcdException(StatusCode.UNAVAILABLE, describe());
+            for (int i = lasting.size() - 1; i >= Math.min(lastingMax(), sent - 1); i--) {
+                lasting.get(i).end(full);
+            }
+        }
+    }
+}
