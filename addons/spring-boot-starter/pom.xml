@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>quorate-spring-boot-starter</artifactId>
   <name>Quorate Spring Boot starter</name>
-  <description>The bean Quorate for Spring Boot 3.5 and 4, with health, metrics and a LockRegistry.</description>
+  <description>The bean Quorate for Spring Boot 3.5 and 4, with imported configuration, health, metrics and a LockRegistry.</description>
 
   <properties>
     <module.name>dev.quorate.spring</module.name>
@@ -29,10 +29,15 @@
     </dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>4.3.3</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Without its annotations, javac warns about the classes of the actuator. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version><scope>provided</scope></dependency>
 
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -52,6 +57,8 @@
             <dependency>org.springframework*</dependency> <!-- Boot selects the jars of the framework -->
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
             <dependency>dev.quorate:quorate-server</dependency> <!-- these are found at run time -->
+            <dependency>org.yaml:snakeyaml</dependency>
+            <dependency>ch.qos.logback:logback-classic</dependency>
             <dependency>dev.quorate:quorate-security</dependency>
             <dependency>dev.quorate:quorate-transport-grpc</dependency>
           </ignoredDependencies>

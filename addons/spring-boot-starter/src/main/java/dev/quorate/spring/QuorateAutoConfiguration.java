@@ -2,7 +2,6 @@
 package dev.quorate.spring;
 
 import dev.quorate.Quorate;
-import dev.quorate.QuorateBuilder;
 import dev.quorate.api.platform.Metrics;
 import org.apiguardian.api.API;
 import org.springframework.beans.factory.ObjectProvider;
@@ -15,6 +14,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Opens the store of {@code quorate.url}, unless the application has a {@link Quorate} of its own. */
 @API(status = API.Status.INTERNAL)
@@ -22,30 +22,39 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnMissingBean(Quorate.class)
 @EnableConfigurationProperties(QuorateProperties.class)
 public final class QuorateAutoConfiguration {
+    static final String MICROMETER = "io.micrometer.core.instrument.MeterRegistry";
+
     QuorateAutoConfiguration() {}
 
     @Bean
     Quorate quorate(
-            QuorateProperties properties,
+            ConfigurableEnvironment environment,
+            ObjectProvider<ImportedStore> imports,
             ObjectProvider<SslBundles> bundles,
             @Qualifier("quorateMetrics") ObjectProvider<Metrics> metrics) {
-        try {
-            QuorateBuilder builder = properties.builder(() -> bundles.getIfAvailable(DefaultSslBundleRegistry::new));
-            if (properties.embedded()) {
-                metrics.ifAvailable(builder::metrics);
-            }
-            return builder.open();
-        } catch (IllegalArgumentException e) {
-            throw new QuorateSettingsException(e);
+        ImportedStore imported = imports.getIfAvailable();
+        if (imported != null) {
+            return imported.store(environment);
+        } else if (ConfigLocations.in(environment).stream().anyMatch(place -> !place.optional)) {
+            throw new QuorateSettingsException(
+                    "Only a SpringApplication can import from Quorate", "In a test, use @SpringBootTest.");
         }
+        QuorateProperties properties = QuorateProperties.of(environment);
+        return properties.open(
+                () -> bundles.getIfAvailable(DefaultSslBundleRegistry::new)
+                        .getBundle(properties.ssl().bundle()),
+                metrics.getIfAvailable());
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+    @ConditionalOnClass(name = MICROMETER)
     static class WithMicrometer {
         @Bean
-        MicrometerMetrics quorateMetrics() {
-            return new MicrometerMetrics();
+        MicrometerMetrics quorateMetrics(ObjectProvider<ImportedStore> imports) {
+            ImportedStore imported = imports.getIfAvailable();
+            return imported != null && imported.metrics instanceof MicrometerMetrics early
+                    ? early
+                    : new MicrometerMetrics();
         }
     }
 }

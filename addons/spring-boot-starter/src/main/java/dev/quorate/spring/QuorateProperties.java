@@ -3,18 +3,29 @@ package dev.quorate.spring;
 
 import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
+import dev.quorate.api.platform.Metrics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.convert.DurationUnit;
-import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslManagerBundle;
+import org.springframework.core.env.Environment;
 
 /** The properties, which spring-configuration-metadata.json describes. An empty text counts as not set. */
 @ConfigurationProperties("quorate")
@@ -27,14 +38,56 @@ record QuorateProperties(
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
         @DefaultValue("locks/") String lockPrefix) {
 
-    /** Returns whether the URL starts a member. */
-    boolean embedded() {
+    /** Binds the properties, also if the URL is a list. */
+    static QuorateProperties of(Environment environment) {
+        Binder binder = Binder.get(environment);
+        QuorateProperties bound = binder.bindOrCreate("quorate", QuorateProperties.class);
+        // The source with the highest precedence decides. A text is not split, since a path may contain ", ".
+        boolean listed = StreamSupport.stream(
+                        ConfigurationPropertySources.get(environment).spliterator(), false)
+                .flatMap(source -> Stream.of("quorate.url", "quorate.url[0]")
+                        .filter(name -> source.getConfigurationProperty(ConfigurationPropertyName.of(name)) != null))
+                .findFirst()
+                .filter(name -> name.endsWith("]"))
+                .isPresent();
+        String url = listed
+                ? String.join(",", binder.bind("quorate.url", String[].class).get())
+                : bound.url;
+        return new QuorateProperties(
+                url, bound.user, bound.password, bound.ssl, bound.timeLimit, bound.ttl, bound.lockPrefix);
+    }
+
+    /** Returns the properties that {@link #open} uses, with unresolved placeholders, which may be random. */
+    static Map<String, String> written(Environment environment) {
+        Binder binder = new Binder(ConfigurationPropertySources.get(environment));
+        return Stream.concat(
+                        Stream.of("url", "url[0]", "user", "password", "time-limit", "ttl"),
+                        Stream.of("ssl.bundle", "ssl.trust-certificate", "ssl.certificate", "ssl.private-key"))
+                .map(name -> "quorate." + name)
+                .collect(Collectors.toMap(
+                        name -> name, name -> binder.bind(name, String.class).orElse("")));
+    }
+
+    /** Opens the store. Only an embedded one reports to the metrics. */
+    Quorate open(Supplier<SslBundle> bundle, @Nullable Metrics metrics) {
+        try {
+            QuorateBuilder builder = builder(bundle);
+            if (embedded() && metrics != null) {
+                builder.metrics(metrics);
+            }
+            return builder.open();
+        } catch (IllegalArgumentException e) {
+            throw new QuorateSettingsException(e);
+        }
+    }
+
+    private boolean embedded() {
         String lower = url.strip().toLowerCase(Locale.ROOT);
         return lower.startsWith("mem:") || lower.startsWith("file:");
     }
 
     /** Throws {@link IllegalArgumentException} if the properties do not fit together. */
-    QuorateBuilder builder(Supplier<SslBundles> bundles) {
+    private QuorateBuilder builder(Supplier<SslBundle> bundle) {
         if (url.isBlank()) {
             throw new IllegalArgumentException("quorate.url is not set");
         } else if (user.isEmpty() != password.isEmpty()) {
@@ -53,7 +106,7 @@ record QuorateProperties(
         if (ssl.bundle().isEmpty()) {
             ssl.addFiles(builder);
         } else {
-            ssl.addBundle(builder, bundles.get());
+            ssl.addBundle(builder, bundle);
         }
         return builder;
     }
@@ -70,6 +123,19 @@ record QuorateProperties(
             @DefaultValue("") String certificate,
             @DefaultValue("") String privateKey) {
 
+        /** Creates the bundle from the properties of Boot, whose registry does not exist before the context. */
+        SslBundle bundleOf(Environment environment) {
+            SslProperties.Bundles all = Binder.get(environment)
+                    .bindOrCreate("spring.ssl", SslProperties.class)
+                    .getBundle();
+            if (all.getPem().containsKey(bundle)) {
+                return PropertiesSslBundle.get(all.getPem().get(bundle));
+            } else if (all.getJks().containsKey(bundle)) {
+                return PropertiesSslBundle.get(all.getJks().get(bundle));
+            }
+            throw new IllegalArgumentException("spring.ssl.bundle has no bundle " + bundle);
+        }
+
         private void addFiles(QuorateBuilder builder) {
             if (certificate.isEmpty() != privateKey.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -83,11 +149,11 @@ record QuorateProperties(
             }
         }
 
-        private void addBundle(QuorateBuilder builder, SslBundles bundles) {
+        private void addBundle(QuorateBuilder builder, Supplier<SslBundle> named) {
             if (!(trustCertificate + certificate + privateKey).isEmpty()) {
                 throw new IllegalArgumentException("quorate.ssl.bundle excludes the other properties of quorate.ssl");
             }
-            SslManagerBundle managers = bundles.getBundle(bundle).getManagers();
+            SslManagerBundle managers = named.get().getManagers();
             // The factories of the JDK return one manager each.
             Arrays.stream(managers.getTrustManagers()).findFirst().ifPresent(builder::trust);
             Arrays.stream(managers.getKeyManagers()).findFirst().ifPresent(builder::identity);

@@ -3,11 +3,27 @@ package dev.quorate.spring;
 
 import java.util.Objects;
 
-/** The properties do not describe a store. */
+/** The properties do not describe a store, or an import cannot be read. */
 final class QuorateSettingsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final String URLS = """
+            Correct the properties quorate.*. The property quorate.url has no default, and is one of:
+
+                https://a:2379,https://b:2379   a cluster of Quorate or etcd
+                file:data                       a member in this process, with a data directory
+                mem:                            a member in memory, which no other process shares; for tests
+
+            In YAML, write "mem:" with the quotes.""";
+
+    final String action;
 
     QuorateSettingsException(IllegalArgumentException cause) {
         super("Cannot open Quorate: " + Objects.requireNonNullElse(cause.getMessage(), cause), cause);
+        action = URLS;
+    }
+
+    QuorateSettingsException(String message, String action) {
+        super(message);
+        this.action = action;
     }
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Auto-configuration for Spring Boot 3.5 and 4. Applications use the properties {@code quorate.*} and the beans, and no
- * type of this package.
+ * Auto-configuration for Spring Boot 3.5 and 4. Applications use the properties {@code quorate.*} and the beans. The
+ * only type for them is {@link dev.quorate.spring.QuorateConfigChangedEvent}.
  *
- * <p>Starting point: {@link dev.quorate.spring.QuorateAutoConfiguration}.
+ * <p>Starting points: {@link dev.quorate.spring.QuorateAutoConfiguration}, and {@code ConfigStartup} for imports.
  */
 @NullMarked
 package dev.quorate.spring;

@@ -40,6 +40,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.mock.env.MockEnvironment;
 
 class AutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -68,6 +69,19 @@ class AutoConfigurationTest {
             assertThat(analysis.getDescription()).contains(explanation).doesNotContain("secret");
             assertThat(analysis.getAction()).contains("quorate.url", "mem:");
         });
+    }
+
+    @Test
+    void acceptsAListOfUrlsAndSplitsNoPath() {
+        runner.withPropertyValues("quorate.url[0]=http://127.0.0.1:1", "quorate.url[1]=http://127.0.0.1:2")
+                .run(context -> {
+                    assertThat(context).hasSingleBean(Quorate.class);
+                    assertThat(QuorateProperties.of(context.getEnvironment()).url())
+                            .isEqualTo("http://127.0.0.1:1,http://127.0.0.1:2");
+                });
+        assertThat(QuorateProperties.of(new MockEnvironment().withProperty("quorate.url", "file:a, b"))
+                        .url())
+                .isEqualTo("file:a, b");
     }
 
     static final class Farewell {

@@ -36,10 +36,11 @@ class ModuleRulesTest {
     }
 
     @Test
-    void offersNoType() {
+    void offersOnlyTheEvent() {
         assertThat(MODULE.stream().filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC)))
-                .isNotEmpty()
-                .allMatch(type -> status(type.reflect()) == API.Status.INTERNAL);
+                .filteredOn(type -> status(type.reflect()) != API.Status.INTERNAL)
+                .extracting(JavaClass::getSimpleName)
+                .containsExactly("QuorateConfigChangedEvent");
     }
 
     @Test

@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.View;
+import dev.quorate.api.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+
+/** The properties under one prefix, or in one document, with the last good value of each key. Not thread-safe. */
+final class ConfigPrefix {
+    private static final String PROFILE_DOCUMENT = "application-";
+
+    final ConfigLocations.Place place;
+    final String prefix;
+    private @Nullable View view;
+    private volatile @Nullable String end; // why the view has ended
+    private Map<String, Parsed> keys = Map.of();
+
+    /** The latest bytes of a key, and the last properties that it had; these are older if the bytes are not valid. */
+    private record Parsed(Bytes bytes, List<MapPropertySource> sources) {}
+
+    private ConfigPrefix(ConfigLocations.Place place, String prefix) {
+        this.place = place;
+        this.prefix = prefix;
+    }
+
+    /** Returns the prefixes of an import with those of the active profiles, the lowest precedence first. */
+    static List<ConfigPrefix> of(ConfigLocations.Place place, Environment environment) {
+        Stream<String> paths = place.prefixes.isBlank()
+                ? Stream.of("application", environment.getProperty("spring.application.name", "application"))
+                        .map(name -> "config/" + name)
+                : Arrays.stream(place.prefixes.split(";")).map(String::strip).filter(path -> !path.isEmpty());
+        return paths.flatMap(path -> {
+                    String extension = ConfigText.extension(path);
+                    String end = extension.isEmpty() ? "/" : extension;
+                    String stem = path.endsWith(end) ? path.substring(0, path.length() - end.length()) : path;
+                    return Stream.concat(
+                            Stream.of(stem + end),
+                            Arrays.stream(environment.getActiveProfiles())
+                                    .map(profile -> stem + (extension.isEmpty() ? "," : "-") + profile + end));
+                })
+                .distinct()
+                .map(prefix -> new ConfigPrefix(place, prefix))
+                .toList();
+    }
+
+    /** Opens the view, or throws once if it has ended. The callback runs after each change and at the end. */
+    void follow(Quorate store, Runnable changed) {
+        if (view == null) {
+            View opened = store.view(prefix, changes -> changed.run());
+            var unused = opened.ended().whenComplete((closed, failure) -> {
+                end = failure == null
+                        ? "the store is closed"
+                        : String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure)
+                                .getMessage());
+                changed.run();
+            });
+            view = opened;
+        }
+        String cause = end;
+        if (cause != null) {
+            end = null;
+            view = null;
+            throw new QuorateException(cause, null);
+        }
+    }
+
+    /** Takes over the state of the view, and reports each new value that is not valid. */
+    void read(Environment environment, Consumer<String> problems) {
+        if (view == null) {
+            return;
+        }
+        Map<String, Parsed> next = new HashMap<>();
+        for (Entry entry : view.snapshot().entries()) {
+            String key = entry.key();
+            if (key.endsWith("/") || (!prefix.endsWith("/") && !key.equals(prefix)) || rank(key, environment) < 0) {
+                continue;
+            }
+            Parsed parsed = keys.get(key);
+            if (parsed == null || !parsed.bytes.equals(entry.bytes())) {
+                List<MapPropertySource> sources = parsed == null ? List.of() : parsed.sources;
+                try {
+                    sources = parse(key, entry.bytes().toArray(), environment);
+                } catch (IllegalArgumentException e) {
+                    problems.accept("the key " + key.replaceAll("\\p{Cntrl}", "?") + " " + e.getMessage());
+                }
+                parsed = new Parsed(entry.bytes(), sources);
+            }
+            next.put(key, parsed);
+        }
+        keys = next;
+    }
+
+    private List<MapPropertySource> parse(String key, byte[] bytes, Environment environment) {
+        if (!ConfigText.extension(key).isEmpty()) {
+            return ConfigText.documents(sourceName(key), key, bytes, environment);
+        }
+        String property = key.substring(prefix.length()).replace('/', '.');
+        return List.of(new MapPropertySource(key, Map.of(property, ConfigText.value(property, bytes))));
+    }
+
+    /** Returns 0, but for the document of a profile the position of that from 1, or -1 if it is not active. */
+    private int rank(String key, Environment environment) {
+        String extension = ConfigText.extension(key);
+        if (extension.isEmpty() || !key.startsWith(prefix + PROFILE_DOCUMENT)) {
+            return 0;
+        }
+        String[] active = environment.getActiveProfiles();
+        int index = List.of(active.length == 0 ? environment.getDefaultProfiles() : active)
+                .indexOf(key.substring(prefix.length() + PROFILE_DOCUMENT.length(), key.length() - extension.length()));
+        return index < 0 ? -1 : index + 1;
+    }
+
+    boolean isOpen() {
+        return view != null;
+    }
+
+    boolean isEmpty() {
+        return keys.isEmpty();
+    }
+
+    /** Returns the documents and then the single values. They stay apart, so that a list replaces a whole list. */
+    List<MapPropertySource> sources(Environment environment) {
+        List<MapPropertySource> sources = new ArrayList<>();
+        Map<String, Object> values = new LinkedHashMap<>();
+        keys.entrySet().stream()
+                .sorted(Comparator.comparing((Map.Entry<String, Parsed> key) -> rank(key.getKey(), environment))
+                        .thenComparing(Map.Entry::getKey))
+                .forEach(key -> {
+                    if (ConfigText.extension(key.getKey()).isEmpty()) {
+                        key.getValue().sources.forEach(value -> values.putAll(value.getSource()));
+                    } else {
+                        sources.addAll(key.getValue().sources);
+                    }
+                });
+        if (!values.isEmpty()) {
+            sources.add(new MapPropertySource(sourceName(prefix), values));
+        }
+        return sources;
+    }
+
+    private String sourceName(String key) {
+        return "'" + key + "' via " + place.getName();
+    }
+}

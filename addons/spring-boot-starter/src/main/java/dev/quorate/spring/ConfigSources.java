@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+
+/**
+ * One state of all imports. Immutable: a change replaces the sources, since Boot caches their names.
+ *
+ * @param byPlace the sources of each import by the name of its place, the lowest precedence first
+ */
+record ConfigSources(Map<String, List<MapPropertySource>> byPlace) {
+    static final ConfigSources NONE = new ConfigSources(Map.of());
+
+    static ConfigSources of(List<ConfigPrefix> prefixes, ConfigurableEnvironment environment) {
+        Map<String, List<MapPropertySource>> byPlace = new HashMap<>();
+        for (ConfigPrefix prefix : prefixes) {
+            byPlace.computeIfAbsent(prefix.place.getName(), place -> new ArrayList<>())
+                    .addAll(prefix.sources(environment));
+        }
+        return new ConfigSources(byPlace);
+    }
+
+    /** Puts this state in the place of another. A property that both have is never absent in between. */
+    void replace(ConfigSources former, ConfigurableEnvironment environment) {
+        MutablePropertySources all = environment.getPropertySources();
+        Set<String> stale = new HashSet<>();
+        former.byPlace.values().forEach(sources -> sources.forEach(source -> stale.add(source.getName())));
+        byPlace.forEach((place, sources) -> {
+            String lower = place;
+            for (MapPropertySource source : sources) {
+                if (stale.remove(source.getName())) {
+                    all.replace(source.getName(), source);
+                } else {
+                    all.addBefore(lower, source);
+                }
+                lower = source.getName();
+            }
+        });
+        stale.forEach(all::remove);
+    }
+
+    /** Returns the properties that an import has gained, lost or changed. */
+    Set<String> difference(ConfigSources former) {
+        Map<String, List<List<Object>>> before = former.values();
+        Map<String, List<List<Object>>> after = values();
+        Set<String> names = new TreeSet<>(before.keySet());
+        names.addAll(after.keySet());
+        names.removeIf(name -> Objects.equals(before.get(name), after.get(name)));
+        return names;
+    }
+
+    private Map<String, List<List<Object>>> values() {
+        Map<String, List<List<Object>>> values = new HashMap<>();
+        byPlace.forEach((place, sources) -> sources.forEach(source -> {
+            for (String name : source.getPropertyNames()) {
+                values.computeIfAbsent(name, first -> new ArrayList<>())
+                        .add(List.of(place, String.valueOf(source.getProperty(name))));
+            }
+        }));
+        return values;
+    }
+}

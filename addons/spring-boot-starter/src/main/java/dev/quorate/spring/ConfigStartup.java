@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.logging.DeferredLog;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Reads the imports of one application, and hands their store to the context, or closes it if the start fails. */
+final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>, Ordered {
+    private final DeferredLog log = new DeferredLog();
+    private @Nullable ImportedStore imported;
+
+    /** After Boot has loaded the files, and before it configures logging. */
+    @Override
+    public int getOrder() {
+        return LoggingApplicationListener.DEFAULT_ORDER - 5;
+    }
+
+    @Override
+    public void onApplicationEvent(SpringApplicationEvent event) {
+        if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            load(prepared.getEnvironment());
+        } else if (event instanceof ApplicationContextInitializedEvent initialized) {
+            log.switchTo(ConfigStartup.class);
+            if (imported != null) {
+                imported.joinTo(initialized.getApplicationContext());
+            }
+        } else if (event instanceof ApplicationFailedEvent failed && imported != null) {
+            // An active context closes the store itself, after the beans that use it.
+            if (failed.getApplicationContext() == null
+                    || !failed.getApplicationContext().isActive()) {
+                imported.close();
+            }
+        }
+    }
+
+    private void load(ConfigurableEnvironment environment) {
+        imported = null;
+        List<ConfigLocations.Place> places = ConfigLocations.in(environment);
+        if (places.isEmpty()) {
+            return;
+        }
+        if (places.stream().allMatch(place -> place.optional)
+                && QuorateProperties.of(environment).url().isBlank()) {
+            log.warn("Nothing is imported from Quorate, because quorate.url is not set");
+            return;
+        }
+        imported = new ImportedStore(places, environment);
+        imported.load(environment, log);
+    }
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.platform.Metrics;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+
+/** The store that is opened for the imports before there is a context. It later becomes the bean. */
+final class ImportedStore {
+    static final String BEAN = "quorateImportedStore";
+
+    final @Nullable Metrics metrics;
+    private final Map<String, String> settings;
+    private final Quorate store;
+    private final List<ConfigPrefix> prefixes;
+    private final Semaphore changes = new Semaphore(0);
+    private ConfigSources loaded = ConfigSources.NONE;
+
+    ImportedStore(List<ConfigLocations.Place> places, ConfigurableEnvironment environment) {
+        prefixes = places.stream()
+                .flatMap(place -> ConfigPrefix.of(place, environment).stream())
+                .toList();
+        settings = QuorateProperties.written(environment);
+        metrics = ClassUtils.isPresent(QuorateAutoConfiguration.MICROMETER, ImportedStore.class.getClassLoader())
+                ? Meters.create()
+                : null;
+        QuorateProperties properties = QuorateProperties.of(environment);
+        store = properties.open(() -> properties.ssl().bundleOf(environment), metrics);
+    }
+
+    /** Adds the properties of the store to the environment. */
+    void load(ConfigurableEnvironment environment, Log log) {
+        boolean reachable = true;
+        for (ConfigPrefix prefix : prefixes) {
+            try {
+                if (reachable || !prefix.place.optional) { // or each would wait for the time limit
+                    prefix.follow(store, changes::release);
+                }
+                prefix.read(environment, problem -> {
+                    throw failure(prefix, problem, "Correct or delete the key.");
+                });
+            } catch (QuorateException e) {
+                reachable = e.is(EtcdError.PERMISSION_DENIED);
+                String problem = prefix.prefix + " cannot be read: " + e.getMessage();
+                if (!prefix.place.optional) {
+                    throw failure(
+                            prefix,
+                            problem,
+                            reachable
+                                    ? "Permit the user to read this prefix."
+                                    : "Check the store and the properties quorate.*. With optional: before the"
+                                            + " import, the application starts without the store.");
+                }
+                log.warn("The application starts without " + prefix.place.getName() + ", and keeps trying: " + problem);
+            }
+        }
+        for (ConfigPrefix prefix : prefixes) {
+            if (!prefix.place.optional
+                    && prefixes.stream().allMatch(each -> !each.place.equals(prefix.place) || each.isEmpty())) {
+                throw failure(
+                        prefix,
+                        "the store has no key at " + prefix.prefix,
+                        "Correct the prefix, store a key there, or write optional: before the import.");
+            }
+        }
+        loaded = ConfigSources.of(prefixes, environment);
+        loaded.replace(ConfigSources.NONE, environment);
+    }
+
+    private static QuorateSettingsException failure(ConfigPrefix prefix, String problem, String action) {
+        return new QuorateSettingsException("Cannot import " + prefix.place.getName() + ": " + problem, action);
+    }
+
+    /** Lets the context follow the store, and close it after all its beans. */
+    void joinTo(ConfigurableApplicationContext context) {
+        ConfigFollower follower = new ConfigFollower(context, store, prefixes, changes, loaded);
+        DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+        beans.registerSingleton(BEAN, this);
+        beans.registerSingleton("quorateConfigFollower", follower);
+        beans.registerDisposableBean(BEAN, () -> {
+            follower.close();
+            close();
+        });
+    }
+
+    /** Returns the store, if the properties still describe it. */
+    Quorate store(ConfigurableEnvironment environment) {
+        QuorateProperties.written(environment).forEach((name, value) -> {
+            if (!value.equals(settings.get(name))) {
+                throw new QuorateSettingsException(
+                        name + " was set after the store had been opened for spring.config.import",
+                        "Set it in a file, a variable or an argument: not in the store, and not with"
+                                + " @PropertySource or @DynamicPropertySource.");
+            }
+        });
+        return store;
+    }
+
+    void close() {
+        store.close();
+    }
+
+    /** Is loaded only with Micrometer. */
+    private static final class Meters {
+        static Metrics create() {
+            return new MicrometerMetrics();
+        }
+    }
+}
