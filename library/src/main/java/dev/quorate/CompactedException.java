@@ -4,7 +4,10 @@ package dev.quorate;
 import dev.quorate.api.error.EtcdError;
 import org.apiguardian.api.API;
 
-/** The store has discarded a revision that a list or a watch still needed. Start again from the current state. */
+/**
+ * The store has discarded a revision that a list or a watch still needed, by a compaction or a restore. Start again
+ * from the current state.
+ */
 @API(status = API.Status.EXPERIMENTAL)
 public final class CompactedException extends QuorateException {
     private static final long serialVersionUID = 1L;

@@ -3,18 +3,28 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.LocalView;
 import dev.quorate.recipe.PageSizes;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The blocking form of {@link LocalView}. */
 final class DefaultView implements View {
+    /**
+     * Time for the caller to store the view in the variable that its listener reads, unless it uses the view before.
+     */
+    private static final long ASSIGNMENT_NANOS = 100_000_000;
+
     private final LocalView copy;
     private final Listening listening;
+    private final CompletableFuture<Boolean> assigned;
 
-    private DefaultView(LocalView copy, Listening listening) {
+    private DefaultView(LocalView copy, Listening listening, CompletableFuture<Boolean> assigned) {
+        this.assigned = assigned;
         this.copy = copy;
         this.listening = listening;
     }
@@ -22,31 +32,59 @@ final class DefaultView implements View {
     /** Starts a view, and returns after its first list. */
     static View open(Context context, Bytes prefix, Consumer<List<Change>> listener) {
         KeyRange range = KeyRange.prefix(Arguments.present(prefix, "prefix"));
-        Listening listening = new Listening(context, listener);
+        CompletableFuture<Boolean> assigned = new CompletableFuture<>();
+        Listening listening =
+                new Listening(context, listener, ChangeFeed.logOf("view", range, context.scheduler()), assigned);
         LocalView copy = LocalView.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 PageSizes.KEYS_MAX,
                 (events, revision) -> listening.deliver(events, false));
-        listening.attach(copy.ended(), copy::close);
+        listening.attach(copy.started(), copy.ended(), copy::close);
         listening.awaitStart(copy.started(), copy::listedKeys);
-        return new DefaultView(copy, listening);
+        View view = new DefaultView(copy, listening, assigned);
+        if (!listener.equals(Listening.NO_LISTENER)) {
+            var unused = context.scheduler().schedule(() -> assigned.complete(true), ASSIGNMENT_NANOS);
+        }
+        return view;
     }
 
     @Override
     public Snapshot snapshot() {
+        use();
         return new Snapshot(copy.state());
     }
 
     @Override
+    public Instant lastContact() {
+        use();
+        return copy.lastContact();
+    }
+
+    private void use() {
+        if (!assigned.isDone()) {
+            assigned.complete(true);
+        }
+        listening.requireNotFailed();
+    }
+
+    @Override
     public Snapshot await(long revision) throws InterruptedException {
-        if (copy.state().revision() < revision) {
-            if (listening.isListenerThread()) {
+        use();
+        if (listening.isListenerThread()) {
+            if (copy.state().revision() < revision) {
                 throw new IllegalStateException("the listener of a view cannot wait for a later revision of that view");
-            } else if (!listening.completesInTime(copy.await(revision))) {
+            }
+            return snapshot();
+        }
+        try {
+            if (!listening.completesInTime(copy.await(revision))) {
                 throw Listening.timeout();
             }
+        } catch (QuorateException e) {
+            listening.requireNotFailed(); // the copy reports the listener's failure as a close
+            throw e;
         }
         return snapshot();
     }

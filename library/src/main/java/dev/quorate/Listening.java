@@ -9,7 +9,10 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.HistoryCompacted;
+import dev.quorate.recipe.HistoryReplaced;
+import dev.quorate.recipe.WorkLog;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -22,14 +25,25 @@ final class Listening implements Subscription, Tracked {
     /** Is never called, so that a view without a listener does not depend on a free thread of the executor. */
     static final Consumer<List<Change>> NO_LISTENER = changes -> {};
 
+    private static final String REMEDY = "remove the cause and open it again";
+
     private final Context context;
     private final Consumer<List<Change>> listener;
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>(); // at once, on any thread
+    private final CompletableFuture<Optional<Throwable>> stopped = new CompletableFuture<>(); // at once, on any thread
     private final CompletableFuture<Void> ended = new CompletableFuture<>(); // afterwards, on the executor
+    private final WorkLog log;
+    private final CompletionStage<?> firstCall;
     private volatile @Nullable Thread caller;
 
-    Listening(Context context, Consumer<List<Change>> listener) {
+    /**
+     * Creates it.
+     *
+     * @param firstCall the listener is not called before this completes
+     */
+    Listening(Context context, Consumer<List<Change>> listener, WorkLog log, CompletionStage<?> firstCall) {
         this.context = context;
+        this.log = log;
+        this.firstCall = firstCall;
         this.listener = Arguments.present(listener, "listener");
         context.track(this);
     }
@@ -40,28 +54,33 @@ final class Listening implements Subscription, Tracked {
         if (fromRevision < 0) {
             throw new IllegalArgumentException("the revision is negative: " + fromRevision);
         }
-        Listening listening = new Listening(context, listener);
+        WorkLog log = ChangeFeed.logOf("watch", range, context.scheduler());
+        Listening listening = new Listening(context, listener, log, CompletableFuture.completedFuture(true));
         ChangeFeed feed = ChangeFeed.start(
-                context.services().watches(),
+                context.services(),
                 context.scheduler(),
                 range,
                 fromRevision,
                 (events, revision) -> listening.deliver(events, true));
-        listening.attach(feed.ended(), feed::close);
+        listening.attach(feed.started(), feed.ended(), feed::close);
         listening.awaitStart(feed.started(), () -> 0);
         return listening;
     }
 
-    /** Makes this subscription and its recipe end together. */
-    void attach(CompletionStage<Void> recipeEnded, Runnable closeRecipe) {
+    /** Makes this subscription and its recipe end together. A failure to start is thrown instead of logged. */
+    void attach(CompletionStage<Void> started, CompletionStage<Void> recipeEnded, Runnable closeRecipe) {
         var unused = stopped.thenRun(closeRecipe);
         var unusedToo = recipeEnded.whenComplete((closed, failure) -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
-            if (cause instanceof HistoryCompacted) {
-                end(new CompactedException(FailureText.of(cause)));
-            } else {
-                end(cause == null ? null : Context.failure(cause, false));
+            if (cause == null) {
+                close();
+                return;
             }
+            boolean history = cause instanceof HistoryCompacted || cause instanceof HistoryReplaced;
+            String remedy = history ? "read the keys again and start a new watch, or use a view" : REMEDY;
+            end(
+                    history ? new CompactedException(FailureText.of(cause)) : Context.failure(cause, false),
+                    () -> started.thenRun(() -> log.ended(cause, remedy)));
         });
     }
 
@@ -103,7 +122,7 @@ final class Listening implements Subscription, Tracked {
         if (events.isEmpty() || listener.equals(NO_LISTENER)) {
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.runAsync(() -> call(events, byRevision), context.executor());
+        return firstCall.thenRunAsync(() -> call(events, byRevision), context.executor());
     }
 
     private void call(List<Event> events, boolean byRevision) {
@@ -121,7 +140,7 @@ final class Listening implements Subscription, Tracked {
                 }
             }
         } catch (Throwable e) { // also a checked exception of another JVM language
-            end(e);
+            end(e, () -> log.warn("has ended, because its listener has thrown an exception", e));
         } finally {
             caller = null;
         }
@@ -131,9 +150,18 @@ final class Listening implements Subscription, Tracked {
         return Thread.currentThread().equals(caller);
     }
 
-    private void end(@Nullable Throwable cause) {
-        if (stopped.complete(null)) {
+    /** Throws if this has ended in another way than by a close. */
+    void requireNotFailed() {
+        Optional<Throwable> end = stopped.getNow(Optional.empty());
+        if (end.isPresent()) {
+            throw new QuorateException("the view has ended: " + FailureText.of(end.get()), end.get());
+        }
+    }
+
+    private void end(@Nullable Throwable cause, Runnable report) {
+        if (stopped.complete(Optional.ofNullable(cause))) {
             context.untrack(this);
+            report.run();
             context.executor().execute(() -> {
                 if (cause == null) {
                     ended.complete(null);
@@ -156,6 +184,6 @@ final class Listening implements Subscription, Tracked {
 
     @Override
     public void close() {
-        end(null);
+        end(null, () -> {});
     }
 }

@@ -10,7 +10,8 @@ public interface Subscription extends AutoCloseable {
     /**
      * Returns the end of this subscription. Callbacks run on the executor of the client.
      *
-     * @return completes when the subscription or its client is closed; fails with the cause of any other end
+     * @return completes when the subscription or its client is closed; fails with the cause of any other end, which is
+     *     also logged
      */
     CompletionStage<Void> ended();
 

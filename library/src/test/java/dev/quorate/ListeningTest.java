@@ -26,6 +26,9 @@ class ListeningTest {
                     switch (method.getName()) {
                         case "create" -> onCreate.run();
                         case "close" -> streamClosed.complete(true);
+                        case "reportResumptions" -> {
+                            return false;
+                        }
                         default -> {}
                     }
                     Class<?> type = method.getReturnType();

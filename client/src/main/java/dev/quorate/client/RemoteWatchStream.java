@@ -34,17 +34,23 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     /** Size of the queue from which no further response is read. */
     private static final long QUEUE_BYTES = 256 << 10;
 
+    /** Wait for the first connection that a restart of the store could fit into. */
+    private static final long RESTART_NANOS = 250_000_000;
+
     private static final long NO_ID = -1;
 
     private final Runnable onAvailable;
-    private final Queue<Queued> responses = new ConcurrentLinkedQueue<>(); // for any thread, like the next two fields
+    private final Queue<Queued> responses = new ConcurrentLinkedQueue<>(); // for any thread, like the next three fields
     private final AtomicLong queuedBytes = new AtomicLong();
     private volatile boolean closed;
+    private volatile boolean reportsResumptions;
     private final Deque<WatchRequest> requests = new ArrayDeque<>(); // of the caller, not yet answered or sent
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private ResponseHeader header = ResponseHeader.ofRevision(0);
     private long nextId;
     private boolean progressWanted;
+    private long timelyUntilNanos = scheduler.nanos() + RESTART_NANOS;
+    private boolean delayed; // the pending requests may have waited through an outage
     private Remote remote = new Remote();
 
     RemoteWatchStream(Calls calls, Runnable onAvailable) {
@@ -94,6 +100,12 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     }
 
     @Override
+    public boolean reportResumptions() {
+        reportsResumptions = true;
+        return true;
+    }
+
+    @Override
     public void close() {
         closed = true;
         responses.clear();
@@ -115,6 +127,8 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     @Override
     void onReady() {
         remote = new Remote();
+        delayed = scheduler.nanos() - timelyUntilNanos >= 0;
+        timelyUntilNanos = scheduler.nanos();
         remote.toResume.addAll(watchers.values());
         if (progressWanted && !(requests.peekLast() instanceof WatchProgressRequest)) {
             requests.add(new WatchProgressRequest());
@@ -132,6 +146,7 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
                     sendCreation(watcher);
                 }
             } else if (request == null) {
+                delayed = false;
                 return;
             } else if (request instanceof WatchCancelRequest cancel) {
                 requests.remove();
@@ -217,6 +232,7 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     private void onCreated(Watcher watcher, WatchResponse response) {
         remote.creating = null;
         watcher.remoteId = response.watchId();
+        boolean resumed = watcher.created || delayed;
         if (!watcher.created) {
             requests.remove();
             if (!response.canceled()) {
@@ -225,6 +241,9 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
             emit(copy(response, watcher.id, true, response.events()));
         } else if (response.canceled() && watchers.remove(watcher.id, watcher)) {
             emit(copy(response, watcher.id, false, Events.EMPTY));
+        }
+        if (resumed && reportsResumptions && watcher.equals(watchers.get(watcher.id))) {
+            emit(copy(response, watcher.id, true, Events.EMPTY));
         }
         if (!response.canceled()) {
             accepted();
@@ -260,6 +279,17 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
             }
             events = response.canceled() ? Events.EMPTY : Events.ofEncoded(watcher.fragments);
             watcher.fragments.clear();
+        }
+        // Before 3.5.22 and 3.6.2, a member of etcd that loads a snapshot sends events before the start revision.
+        int old = 0;
+        while (old < events.size() && events.get(old).kv().modRevision() < watcher.nextRevision) {
+            old++;
+        }
+        if (old > 0) {
+            events = Events.ofEncoded(events.encoded().subList(old, events.size()));
+            if (events.isEmpty() && !response.canceled()) {
+                return; // without events, it would count as progress
+            }
         }
         if (response.canceled()) {
             watchers.remove(watcher.id);

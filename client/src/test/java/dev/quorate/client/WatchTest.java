@@ -91,6 +91,32 @@ class WatchTest {
     }
 
     @Test
+    void dropsEventsBeforeTheRevisionAtWhichItHasResumed() {
+        watch("k");
+        cluster.put("k");
+        assertThat(after(20)).containsExactly("0 [1]");
+        Events old = FakeCluster.events(cluster.history.get(0));
+        cluster.a
+                .last()
+                .respond(WatchMethods.WATCH, new WatchResponse(cluster.header(), 100, false, false, 0, "", false, old));
+        cluster.put("k");
+        assertThat(after(20)).containsExactly("0 [2]");
+    }
+
+    @Test
+    void reportsResumptionsAndACreationThatHasWaitedOnRequest() {
+        assertThat(stream.reportResumptions()).isTrue();
+        watch("k");
+        cluster.setAll(State.DOWN);
+        stream.create(request("l", 0));
+        assertThat(after(1000)).isEmpty();
+        cluster.put("k");
+        cluster.setAll(State.UP);
+        assertThat(after(1000)).containsExactly("0 created", "0 [1]", "1 created", "1 created");
+        watch("m");
+    }
+
+    @Test
     void resumesWithANewToken() {
         watch("k");
         cluster.expireTokens();

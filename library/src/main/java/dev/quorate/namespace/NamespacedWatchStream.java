@@ -39,6 +39,11 @@ record NamespacedWatchStream(WatchStream all, Namespace namespace) implements Wa
     }
 
     @Override
+    public boolean reportResumptions() {
+        return all.reportResumptions();
+    }
+
+    @Override
     public void close() {
         all.close();
     }

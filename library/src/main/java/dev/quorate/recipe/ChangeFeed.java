@@ -3,13 +3,15 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
-import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -20,17 +22,21 @@ import org.jspecify.annotations.Nullable;
  * A watch that delivers each change of a range once and in order, or ends with the reason why it cannot. Thread-safe.
  *
  * <p>A remote {@link WatchStream} resumes across connections by itself. This class creates the watcher again only if
- * the stream cancels it for a transient reason.
+ * the stream cancels it for a transient reason. After either, it delivers nothing until it has checked that a remote
+ * store still has the {@linkplain HistoryMark history}. A proxy hides its own resumptions, so silence and progress to
+ * an earlier revision start that check too.
  */
 @API(status = API.Status.INTERNAL)
 public final class ChangeFeed implements AutoCloseable {
     /** Progress moves the resumption of an idle watcher ahead of compactions. */
     private static final long IDLE_PROGRESS_NANOS = 5_000_000_000L;
 
-    private final Watches watches;
+    private final Services services;
     private final Scheduler scheduler;
     private final KeyRange range;
     private final Listener listener;
+    private final WorkLog log;
+    private final @Nullable Copy copy;
     private final Steps steps = new Steps(this::end);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -38,12 +44,16 @@ public final class ChangeFeed implements AutoCloseable {
     // Only steps use the fields below.
     private @Nullable WatchStream stream;
     private boolean created;
-    private boolean delivering;
+    private boolean remote;
+    private boolean paused; // for the listener or a check
+    private boolean silent; // since the last idle progress request
+    private @Nullable HistoryMark mark; // null until the first creation, unless a list came before
     private long nextRevision; // 0 until the first creation, for changes from now on
     private long wantedRevision;
     private int failures;
     private int progressRequests;
     private Future<?> timer = CompletableFuture.completedFuture(null); // of the next creation or progress request
+    private Future<?> retry = CompletableFuture.completedFuture(null); // timer of the next attempt of a check
 
     /** Receiver of changes. It is called on threads of the services and must not block. */
     @FunctionalInterface
@@ -58,20 +68,66 @@ public final class ChangeFeed implements AutoCloseable {
         CompletionStage<?> onChanges(List<Event> events, long revision);
     }
 
-    private ChangeFeed(Watches watches, Scheduler scheduler, KeyRange range, long fromRevision, Listener listener) {
-        this.watches = watches;
+    /** Copy of the range that the listener keeps. */
+    interface Copy {
+        /** Like {@link HistoryMark#check}, with all that the copy knows. */
+        CompletableFuture<Void> check();
+
+        /** Called when the member has confirmed that it has no further change. */
+        void onCurrent();
+
+        /** Called if the store is a member of this program, whose history cannot be replaced. */
+        void onEmbedded();
+    }
+
+    private ChangeFeed(
+            Services services,
+            Scheduler scheduler,
+            KeyRange range,
+            Listener listener,
+            WorkLog log,
+            @Nullable Copy copy) {
+        this.services = services;
+        this.log = log;
+        this.copy = copy;
         this.scheduler = scheduler;
         this.range = range;
-        this.nextRevision = fromRevision;
         this.listener = listener;
     }
 
     /** Starts a watch at a revision, inclusive, or with 0 at the creation of the watcher. */
     public static ChangeFeed start(
-            Watches watches, Scheduler scheduler, KeyRange range, long fromRevision, Listener listener) {
-        ChangeFeed feed = new ChangeFeed(watches, scheduler, range, fromRevision, listener);
+            Services services, Scheduler scheduler, KeyRange range, long fromRevision, Listener listener) {
+        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, logOf("watch", range, scheduler), null);
+        feed.nextRevision = fromRevision;
         feed.steps.execute(feed::open);
         return feed;
+    }
+
+    /** Starts a watch that continues a list. */
+    static ChangeFeed after(
+            HistoryMark list,
+            Services services,
+            Scheduler scheduler,
+            KeyRange range,
+            Listener listener,
+            WorkLog log,
+            Copy copy) {
+        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, log, copy);
+        feed.nextRevision = list.revision() + 1;
+        feed.mark = list;
+        feed.steps.execute(feed::open);
+        return feed;
+    }
+
+    /** Returns the log of a watch or a view of a prefix. */
+    public static WorkLog logOf(String kind, KeyRange range, Scheduler scheduler) {
+        return new WorkLog(
+                scheduler,
+                () -> "the " + kind + " of "
+                        + (range.key().equals(KeyRange.FROM_KEY)
+                                ? "all keys"
+                                : WorkLog.quote(range.key().toUtf8())));
     }
 
     /** Completes when the watcher exists, and fails if the watch ends before. */
@@ -79,7 +135,10 @@ public final class ChangeFeed implements AutoCloseable {
         return started.minimalCompletionStage();
     }
 
-    /** Completes after {@link #close}. Fails with {@link HistoryCompacted}, a refusal or the listener's failure. */
+    /**
+     * Completes after {@link #close}. Fails with {@link HistoryCompacted}, {@link HistoryReplaced}, a refusal or the
+     * listener's failure.
+     */
     public CompletionStage<Void> ended() {
         return ended.minimalCompletionStage();
     }
@@ -97,32 +156,46 @@ public final class ChangeFeed implements AutoCloseable {
 
     private void open() {
         if (stream == null && !ended.isDone()) {
-            WatchStream opened = watches.open(() -> steps.execute(this::pull));
+            WatchStream opened = services.watches().open(() -> steps.execute(this::pull));
             stream = opened;
-            opened.create(new WatchCreateRequest(range, nextRevision, false, List.of(), false, 0, false));
+            remote = opened.reportResumptions();
+            if (!remote && copy != null) {
+                copy.onEmbedded();
+            }
+            // The gRPC proxy of etcd ignores progress requests, but passes on the periodic notifications.
+            opened.create(new WatchCreateRequest(range, nextRevision, remote, List.of(), false, 0, false));
             pull();
         }
     }
 
     private void pull() {
-        while (stream != null && !delivering) {
+        while (stream != null && !paused) {
             WatchResponse response = stream.poll();
             if (response == null) {
                 return;
-            } else if (response.canceled()) {
+            } else if (mark != null) {
+                mark.requireCluster(response.header());
+            }
+            silent = false;
+            if (response.canceled()) {
                 onCanceled(response);
             } else if (response.created()) {
-                onCreated(response.header().revision());
+                onCreated(response.header());
             } else {
                 deliver(response);
             }
         }
     }
 
-    private void onCreated(long revision) {
+    private void onCreated(ResponseHeader header) {
         created = true;
         if (nextRevision == 0) {
-            nextRevision = revision + 1;
+            nextRevision = header.revision() + 1;
+        }
+        if (mark == null) {
+            mark = new HistoryMark(header.clusterId(), Math.min(header.revision(), nextRevision - 1), null);
+        } else if (remote) {
+            check(0);
         }
         if (nextRevision <= wantedRevision) {
             requestProgress();
@@ -132,22 +205,57 @@ public final class ChangeFeed implements AutoCloseable {
         started.complete(null);
     }
 
+    /** Pauses until the store has confirmed the history. */
+    private void check(int attempts) {
+        paused = true;
+        if (ended.isDone()) {
+            return;
+        }
+        var unused = (copy == null ? Objects.requireNonNull(mark).check(services.kv(), range) : copy.check())
+                .whenComplete((same, failure) -> steps.execute(() -> {
+                    if (ended.isDone()) {
+                        return;
+                    } else if (failure == null) {
+                        log.succeeded();
+                        resume();
+                    } else if (Transients.ofCheck(failure)) {
+                        log.failed(failure);
+                        retry = scheduler.schedule(
+                                () -> steps.execute(() -> check(attempts + 1)), Transients.watchPauseNanos(attempts));
+                    } else {
+                        end(EtcdException.causeOf(failure));
+                    }
+                }));
+    }
+
+    private void resume() {
+        paused = false;
+        pull();
+    }
+
     private void deliver(WatchResponse response) {
+        HistoryMark seen = Objects.requireNonNull(mark);
         failures = 0;
+        log.succeeded();
         List<Event> events = response.events();
         // The header of a response with events can be ahead of them.
         long revision = events.isEmpty()
                 ? response.header().revision()
                 : events.get(events.size() - 1).kv().modRevision();
-        if (events.isEmpty() && revision < nextRevision) {
+        if (events.isEmpty() && revision < seen.revision()) {
+            if (remote) {
+                check(0);
+            }
             return;
+        } else if (events.isEmpty() && copy != null) {
+            copy.onCurrent();
         }
-        nextRevision = revision + 1;
-        delivering = true;
-        steps.after(listener.onChanges(events, revision), () -> {
-            delivering = false;
-            pull();
-        });
+        if (revision >= nextRevision) {
+            nextRevision = revision + 1;
+            mark = seen.after(events, revision);
+            paused = true;
+            steps.after(listener.onChanges(events, revision), this::resume);
+        }
     }
 
     /** A member drops the request while the watcher lags, and may lag itself, so a timer repeats it. */
@@ -155,12 +263,15 @@ public final class ChangeFeed implements AutoCloseable {
         if (stream == null || !created) {
             return;
         }
-        if (!delivering) {
+        boolean idle = nextRevision > wantedRevision;
+        if (!paused) {
             stream.requestProgress();
+            if (idle && silent && remote) {
+                check(0);
+            }
+            silent = idle;
         }
-        later(
-                this::requestProgress,
-                nextRevision <= wantedRevision ? Transients.watchPauseNanos(progressRequests++) : IDLE_PROGRESS_NANOS);
+        later(this::requestProgress, idle ? IDLE_PROGRESS_NANOS : Transients.watchPauseNanos(progressRequests++));
     }
 
     private void onCanceled(WatchResponse response) {
@@ -171,6 +282,7 @@ public final class ChangeFeed implements AutoCloseable {
         EtcdException failure = Transients.ofCancelReason(response.cancelReason());
         // Another member may follow one that stops. If there is none, the next creation is refused.
         if (Transients.ofWatch(failure) || (created && failure.is(EtcdError.STOPPED))) {
+            log.failed(failure);
             closeStream();
             later(this::open, Transients.watchPauseNanos(failures++));
         } else {
@@ -195,6 +307,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     private void end(@Nullable Throwable cause) {
         closeStream();
+        retry.cancel(false);
         started.completeExceptionally(cause == null ? EtcdError.WATCH_CANCELED.exception() : cause);
         if (cause == null) {
             ended.complete(null);

@@ -12,6 +12,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of a range that stays current. It lists the range in pages at one revision and then watches it. After a
- * compaction it lists again, and delivers the difference. Thread-safe.
+ * compaction, or when the store has another history, it lists again and delivers the difference. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class LocalView implements AutoCloseable {
@@ -34,16 +35,24 @@ public final class LocalView implements AutoCloseable {
     private final KeyRange range;
     private final int pageSize;
     private final ChangeFeed.Listener listener;
+    private final WorkLog log;
     private final Steps steps = new Steps(this::end);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile State state = new State(0, KeyTree.EMPTY);
     private volatile long listedKeys;
+    private volatile Instant lastContact = Instant.EPOCH;
+    private volatile boolean remote = true; // until a watch stream shows that the history cannot be replaced
 
     // Only steps use the fields below.
     private final NavigableMap<Long, List<CompletableFuture<Void>>> waiters = new TreeMap<>();
     private @Nullable ChangeFeed feed;
     private Future<?> pending = CompletableFuture.completedFuture(null); // a page, or the timer of its repetition
+    private Future<?> probe = CompletableFuture.completedFuture(null); // of an embedded member's majority
+    private CompletionStage<?> delivery = CompletableFuture.completedFuture(null); // the latest of the watch
+    private HistoryMark mark = new HistoryMark(0, 0, null); // of the state
+    private long lists; // that are complete; a check of an earlier one's state is outdated
+    private boolean replaced; // the state is of a former history
     private int failures;
 
     /**
@@ -61,6 +70,7 @@ public final class LocalView implements AutoCloseable {
         this.range = range;
         this.pageSize = pageSize;
         this.listener = listener;
+        log = ChangeFeed.logOf("view", range, scheduler);
     }
 
     /**
@@ -78,9 +88,14 @@ public final class LocalView implements AutoCloseable {
         return view;
     }
 
-    /** Returns the present state. Its revision never decreases. */
+    /** Returns the present state. Its revision decreases only when the history is replaced. */
     public State state() {
         return state;
+    }
+
+    /** Returns when the store last sent a list or changes, or confirmed that there are none. */
+    public Instant lastContact() {
+        return lastContact;
     }
 
     /** Returns the most keys that one list has read so far, which shows whether a long first list advances. */
@@ -98,20 +113,27 @@ public final class LocalView implements AutoCloseable {
         return ended.minimalCompletionStage();
     }
 
-    /** Completes when the state has reached a revision, and fails if the view ends before. It may be canceled. */
+    /**
+     * Completes when the state has reached a revision of the present history, which a remote store must confirm. Fails
+     * if the view ends before. It may be canceled.
+     */
     public CompletableFuture<Void> await(long revision) {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
-        if (state.revision >= revision) {
+        if (state.revision >= revision && !remote) {
             waiter.complete(null);
             return waiter;
         }
-        steps.execute(() -> {
+        steps.execute(() -> enqueue(revision, waiter));
+        var unused = waiter.whenComplete((done, failure) -> steps.execute(() -> forget(revision)));
+        return waiter;
+    }
+
+    private void enqueue(long revision, CompletableFuture<Void> waiter) {
+        if (!waiter.isDone()) {
             waiters.computeIfAbsent(revision, key -> new ArrayList<>()).add(waiter);
             releaseWaiters();
             requestProgress();
-        });
-        var unused = waiter.whenComplete((done, failure) -> steps.execute(() -> forget(revision)));
-        return waiter;
+        }
     }
 
     private void forget(long revision) {
@@ -129,15 +151,57 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void releaseWaiters() {
-        while (!waiters.isEmpty() && (waiters.firstKey() <= state.revision || ended.isDone())) {
+        while (!waiters.isEmpty() && (hasReached(waiters.firstKey()) || ended.isDone())) {
             Map.Entry<Long, List<CompletableFuture<Void>>> first = waiters.pollFirstEntry();
             for (CompletableFuture<Void> waiter : first.getValue()) {
-                if (first.getKey() <= state.revision) {
-                    waiter.complete(null);
-                } else {
+                if (!hasReached(first.getKey())) {
                     failAtEnd(waiter);
+                } else if (remote && !ended.isDone()) {
+                    confirm(first.getKey(), waiter);
+                } else {
+                    waiter.complete(null);
                 }
             }
+        }
+    }
+
+    private boolean hasReached(long revision) {
+        return !replaced && revision <= state.revision;
+    }
+
+    /** The caller may have its revision from a new history before the watch has noticed that. */
+    private void confirm(long revision, CompletableFuture<Void> waiter) {
+        long list = lists;
+        var unused = check().whenComplete((same, failure) -> steps.execute(() -> {
+            Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
+            if (list != lists || ended.isDone()) {
+                enqueue(revision, waiter);
+            } else if (cause == null) {
+                waiter.complete(null);
+            } else if (cause instanceof HistoryReplaced) {
+                onReplaced(cause);
+                enqueue(revision, waiter);
+            } else if (Transients.ofCheck(cause)) {
+                var unusedToo = scheduler.schedule(
+                        () -> steps.execute(() -> enqueue(revision, waiter)), Transients.watchPauseNanos(3));
+            } else {
+                waiter.completeExceptionally(cause);
+            }
+        }));
+    }
+
+    private CompletableFuture<Void> check() {
+        return mark.check(services.kv(), range, state.keys);
+    }
+
+    /** Ends the watch, so that a list follows. */
+    private void onReplaced(Throwable cause) {
+        if (!replaced) {
+            replaced = true;
+            log.warn("lists again, because " + cause.getMessage());
+        }
+        if (feed != null) {
+            feed.close();
         }
     }
 
@@ -172,6 +236,7 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void onFailure(Listing listing, Throwable failure) {
+        log.failed(failure);
         if (failure instanceof EtcdException known
                 && (known.is(EtcdError.COMPACTED) || known.is(EtcdError.FUTURE_REV))) {
             later(this::list);
@@ -190,14 +255,19 @@ public final class LocalView implements AutoCloseable {
     private void onPage(Listing listing, RangeResponse page) {
         listing.add(page);
         listedKeys = Math.max(listedKeys, listing.count);
-        if (listing.revision < state.revision) {
-            later(this::list); // the store was restored to an earlier revision
-        } else if (page.more()) {
+        if (page.more()) {
             read(listing);
-        } else {
-            failures = 0;
-            steps.after(advance(new State(listing.revision, listing.keys), listing.difference), this::watch);
+            return;
+        } else if (listing.revision < state.revision) {
+            onReplaced(new HistoryReplaced("it no longer has revision " + state.revision));
         }
+        failures = 0;
+        log.succeeded();
+        lists++;
+        replaced = false;
+        lastContact = scheduler.now();
+        mark = new HistoryMark(listing.clusterId, listing.revision, listing.latest());
+        steps.after(advance(new State(listing.revision, listing.keys), listing.difference), this::watch);
     }
 
     private CompletionStage<?> advance(State next, List<Event> events) {
@@ -212,14 +282,20 @@ public final class LocalView implements AutoCloseable {
     private void watch() {
         if (ended.isDone()) {
             return;
+        } else if (replaced) {
+            list();
+            return;
         }
-        feed = ChangeFeed.start(services.watches(), scheduler, range, state.revision + 1, this::onChanges);
+        feed = ChangeFeed.after(mark, services, scheduler, range, this::onChanges, log, new FeedCopy());
         var unused = feed.ended()
                 .whenComplete((closed, failure) -> steps.execute(() -> {
                     feed = null;
                     Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
-                    if (cause instanceof HistoryCompacted) {
-                        list();
+                    if (cause instanceof HistoryReplaced) {
+                        onReplaced(cause);
+                    }
+                    if (replaced || cause instanceof HistoryCompacted) {
+                        steps.after(delivery, this::list);
                     } else {
                         end(cause);
                     }
@@ -230,7 +306,10 @@ public final class LocalView implements AutoCloseable {
     private CompletionStage<?> onChanges(List<Event> events, long revision) {
         CompletableFuture<Void> delivered = new CompletableFuture<>();
         steps.execute(() -> {
-            if (!ended.isDone()) {
+            if (!ended.isDone() && !replaced) {
+                delivery = delivered;
+                mark = mark.after(events, revision);
+                lastContact = events.isEmpty() ? lastContact : scheduler.now();
                 KeyTree keys = state.keys;
                 for (Event event : events) {
                     keys = keys.apply(event);
@@ -243,6 +322,7 @@ public final class LocalView implements AutoCloseable {
 
     private void end(@Nullable Throwable cause) {
         pending.cancel(false);
+        probe.cancel(false);
         if (feed != null) {
             feed.close();
         }
@@ -260,6 +340,35 @@ public final class LocalView implements AutoCloseable {
         steps.execute(() -> end(null));
     }
 
+    /** The view as its watch sees it. The calls come from the steps of the watch. */
+    private final class FeedCopy implements ChangeFeed.Copy {
+        @Override
+        public CompletableFuture<Void> check() {
+            return CompletableFuture.supplyAsync(LocalView.this::check, steps).thenCompose(result -> result);
+        }
+
+        @Override
+        public void onCurrent() {
+            steps.execute(() -> {
+                if (remote) { // a member without a leader ends the stream of a client
+                    lastContact = scheduler.now();
+                } else if (probe.isDone() && !ended.isDone()) {
+                    CompletableFuture<?> read = services.kv()
+                            .range(RangeRequest.builder(KeyRange.single(range.key()))
+                                    .countOnly(true)
+                                    .build());
+                    probe = read;
+                    var unused = read.thenRun(() -> lastContact = scheduler.now());
+                }
+            });
+        }
+
+        @Override
+        public void onEmbedded() {
+            remote = false;
+        }
+    }
+
     /** A list in progress, which is merged with the former keys page by page. */
     private static final class Listing {
         private final KeyTree former;
@@ -267,6 +376,8 @@ public final class LocalView implements AutoCloseable {
         final List<Event> difference = new ArrayList<>();
         KeyTree keys;
         Bytes nextKey;
+        private @Nullable KeyValue latest;
+        long clusterId;
         long revision;
         long count;
         int limit = PageSizes.FIRST_KEYS;
@@ -277,11 +388,18 @@ public final class LocalView implements AutoCloseable {
             this.nextKey = firstKey;
         }
 
+        @Nullable
+        Event latest() {
+            return latest == null ? null : new Event(EventType.PUT, latest, null);
+        }
+
         void add(RangeResponse page) {
             if (revision == 0) {
                 revision = page.header().revision();
+                clusterId = page.header().clusterId();
             }
             for (KeyValue pair : page.kvs()) {
+                latest = latest == null || pair.modRevision() > latest.modRevision() ? pair : latest;
                 deleteBefore(pair.key());
                 KeyValue known = former.get(pair.key());
                 if (known != null) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
+import java.time.Instant;
 import java.util.concurrent.Future;
 import org.apiguardian.api.API;
 
@@ -14,6 +15,11 @@ public interface Scheduler {
 
     /** Returns a time that never goes back, in nanoseconds since an arbitrary origin. */
     long nanos();
+
+    /** Returns the time of day. A scheduler without such a clock counts from the epoch. */
+    default Instant now() {
+        return Instant.EPOCH.plusNanos(nanos());
+    }
 
     /** Runs a task later, unless the result is canceled. The task must not block. */
     Future<?> schedule(Runnable task, long delayNanos);

@@ -51,6 +51,11 @@ public final class Transients {
                         || known.is(EtcdError.AUTH_OLD_REVISION));
     }
 
+    /** Returns whether the check of a remote store's history is repeated. Only a closed client cancels it. */
+    static boolean ofCheck(Throwable failure) {
+        return ofRecipe(failure) && ((EtcdException) EtcdException.causeOf(failure)).code() != StatusCode.CANCELED;
+    }
+
     /** Returns whether a call of a lock, election or registration is repeated. */
     static boolean ofRecipe(Throwable failure) {
         if (!(EtcdException.causeOf(failure) instanceof EtcdException known)) {

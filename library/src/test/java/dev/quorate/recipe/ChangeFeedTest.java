@@ -20,7 +20,7 @@ class ChangeFeedTest {
     private CompletableFuture<?> listener = CompletableFuture.completedFuture(null);
 
     private ChangeFeed start(long from) {
-        return ChangeFeed.start(store, store, KeyRange.prefix(Bytes.utf8("a")), from, (events, revision) -> {
+        return ChangeFeed.start(store.services(), store, KeyRange.prefix(Bytes.utf8("a")), from, (events, revision) -> {
             seen.addAll(events);
             return listener;
         });
@@ -137,6 +137,76 @@ class ChangeFeedTest {
         store.settle();
         assertThat(causeOf(feed.ended())).isSameAs(failure);
         assertThat(store.isIdle()).isTrue();
+    }
+
+    /** Starts a watch of a remote store, which delivers the revisions 2 and 3. */
+    private ChangeFeed startRemote(String lastChange) {
+        store.remote = true;
+        store.write("a1");
+        store.write(lastChange);
+        ChangeFeed feed = start(2);
+        store.settle();
+        return feed;
+    }
+
+    private void assertReplaced(ChangeFeed feed, String sign) {
+        store.settle();
+        assertThat(causeOf(feed.ended())).isInstanceOf(HistoryReplaced.class).hasMessageContaining(sign);
+        assertThat(seen).hasSize(2);
+        assertThat(store.isIdle()).isTrue();
+    }
+
+    @Test
+    void continuesOnAMemberThatLagsAndThroughAFailedCheck() {
+        ChangeFeed feed = startRemote("-a1");
+        store.resumeAt(1);
+        store.pages.remove().response().completeExceptionally(EtcdError.TIMEOUT.exception());
+        store.write("a2");
+        store.settle();
+        assertThat(feed.ended()).isNotDone();
+        assertThat(seen).isEqualTo(store.events);
+    }
+
+    @Test
+    void continuesIfOnlyItsDeliveredRevisionsAreCompacted() {
+        startRemote("a2");
+        store.resumeAt(3);
+        store.compactRevision = store.write("a3");
+        store.settle();
+        assertThat(seen).isEqualTo(store.events);
+    }
+
+    @Test
+    void endsAtAnotherClusterId() {
+        ChangeFeed feed = startRemote("a2");
+        store.clusterId = 0xab;
+        store.write("a3");
+        assertReplaced(feed, "cluster id is now ab");
+    }
+
+    @Test
+    void endsIfItsLastDeletionIsNotInTheNewHistory() {
+        ChangeFeed feed = startRemote("-a1");
+        store.restore(1);
+        store.write("b");
+        store.write("b");
+        store.resumeAt(store.write("a2"));
+        assertReplaced(feed, "other content");
+    }
+
+    @Test
+    void noticesARestoreBehindAProxyByItsSilence() {
+        ChangeFeed feed = startRemote("a2");
+        store.restore(2);
+        store.pass(5000);
+        store.pass(5000);
+        assertReplaced(feed, "no longer has revision 3");
+    }
+
+    @Test
+    void asksARemoteStoreForProgressNotifications() {
+        startRemote("a2");
+        assertThat(store.watchers.get(0).progressNotify).isTrue();
     }
 
     @Test

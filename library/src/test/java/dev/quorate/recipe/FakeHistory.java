@@ -41,6 +41,8 @@ final class FakeHistory implements Scheduler, Watches {
     final Queue<String> refusals = new ArrayDeque<>();
     long revision = 1;
     long compactRevision;
+    long clusterId = 1;
+    boolean remote;
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
     private long nanos;
 
@@ -95,14 +97,36 @@ final class FakeHistory implements Scheduler, Watches {
     void answerPage() {
         Page page = pages.remove();
         long at = page.request.revision() == 0 ? revision : page.request.revision();
-        if (at < compactRevision) {
-            page.response.completeExceptionally(EtcdError.COMPACTED.exception());
+        if (at < compactRevision || at > revision) {
+            page.response.completeExceptionally(
+                    (at > revision ? EtcdError.FUTURE_REV : EtcdError.COMPACTED).exception());
             return;
         }
         List<KeyValue> all = content(page.request.range(), at);
-        List<KeyValue> first = all.stream().limit(page.request.limit()).toList();
-        page.response.complete(new RangeResponse(
-                ResponseHeader.ofRevision(revision), KeyValues.of(first), first.size() < all.size(), all.size()));
+        List<KeyValue> first = all.stream()
+                .limit(page.request.limit() == 0 ? all.size() : page.request.limit())
+                .toList();
+        page.response.complete(
+                new RangeResponse(header(revision), KeyValues.of(first), first.size() < all.size(), all.size()));
+    }
+
+    private ResponseHeader header(long at) {
+        return new ResponseHeader(clusterId, 1, at, 1);
+    }
+
+    /** Discards the revisions after one. The watchers keep their positions. */
+    void restore(long last) {
+        revision = last;
+        events.removeIf(event -> event.kv().modRevision() > last);
+    }
+
+    /** Reports that each watcher has resumed on a member that is at a revision. */
+    void resumeAt(long memberRevision) {
+        for (Watcher watcher : List.copyOf(watchers)) {
+            watcher.responses.add(
+                    new WatchResponse(header(memberRevision), 0, true, false, 0, "", false, Events.EMPTY));
+            watcher.onAvailable.run();
+        }
     }
 
     /** Serves all pages and watchers for some seconds. */
@@ -157,6 +181,7 @@ final class FakeHistory implements Scheduler, Watches {
         private boolean created;
         private boolean canceled;
         int progressRequests;
+        boolean progressNotify;
 
         Watcher(Runnable onAvailable) {
             this.onAvailable = onAvailable;
@@ -166,6 +191,12 @@ final class FakeHistory implements Scheduler, Watches {
         public void create(WatchCreateRequest request) {
             range = request.range();
             next = request.startRevision();
+            progressNotify = request.progressNotify();
+        }
+
+        @Override
+        public boolean reportResumptions() {
+            return remote;
         }
 
         /** Answers the creation, and sends the events of some revisions in one response. */
@@ -202,8 +233,8 @@ final class FakeHistory implements Scheduler, Watches {
                 Events encoded = Events.ofEncoded(due.stream()
                         .map(event -> Events.encode(event.type(), event.kv().encode(), null))
                         .toList());
-                responses.add(new WatchResponse(
-                        ResponseHeader.ofRevision(revision), 0, !created, canceled, compacted, reason, false, encoded));
+                responses.add(
+                        new WatchResponse(header(revision), 0, !created, canceled, compacted, reason, false, encoded));
                 created = true;
                 onAvailable.run();
             }

@@ -9,6 +9,7 @@ import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalViewTest {
     private static final KeyRange RANGE = KeyRange.prefix(Bytes.utf8("a"));
@@ -57,6 +60,57 @@ class LocalViewTest {
         store.settle();
         assertThat(calls).hasSize(2);
         assertThat(lastCall()).containsExactly("-a1", "a3", "-a4", "a5", "-a7");
+    }
+
+    @Test
+    void noticesALostDeletionThatWasNotItsLastChange() {
+        store.remote = true;
+        store.write("a1");
+        store.write("-a1");
+        store.write("a2");
+        store.settle();
+        store.restore(2);
+        store.write("b");
+        store.resumeAt(store.write("a2"));
+        store.settle();
+        assertThat(lastCall()).containsExactly("a1");
+    }
+
+    @Test
+    void aWaiterGetsTheNewHistoryAlthoughTheWatchHasNotResumedAndTheListenerIsBusy() {
+        store.remote = true;
+        store.settle();
+        listener = new CompletableFuture<>();
+        store.write("a1");
+        store.write("a2");
+        store.settle();
+        store.restore(1);
+        CompletableFuture<Void> reached = view.await(store.write("a3"));
+        store.settle();
+        assertThat(reached).isNotDone();
+        assertThat(calls).hasSize(1);
+
+        listener.complete(null);
+        store.settle();
+        assertThat(reached).isCompleted();
+        assertThat(lastCall()).containsExactly("-a1", "-a2", "a3");
+        assertThat(view.state().revision()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastContactAdvancesOnlyWhileTheClusterAnswers(boolean remote) {
+        store.remote = remote;
+        store.settle();
+        store.pass(5000);
+        Instant answered = store.now();
+        store.settle();
+        assertThat(view.lastContact()).isEqualTo(answered);
+
+        store.revision += remote ? 1 : 0; // a watcher that lags gets no progress; an embedded member only fails reads
+        store.pass(5000);
+        store.pass(5000);
+        assertThat(view.lastContact()).isEqualTo(answered);
     }
 
     @Test

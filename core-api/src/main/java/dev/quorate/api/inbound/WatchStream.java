@@ -81,6 +81,18 @@ public interface WatchStream extends AutoCloseable {
         return 0;
     }
 
+    /**
+     * Asks a stream that resumes its watchers on new connections to repeat a watcher's creation response each time,
+     * before further events. The store behind the new connection may have another history. A creation that has waited
+     * through an outage is answered twice too.
+     *
+     * @return whether this is such a stream; false for the stream of a member
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean reportResumptions() {
+        return false;
+    }
+
     /** Cancels all watchers and discards pending responses. */
     @Override
     void close();

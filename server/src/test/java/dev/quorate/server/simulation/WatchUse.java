@@ -29,7 +29,7 @@ final class WatchUse implements Use {
         this.range = range;
         revisions = app.world.revisions();
         next = Math.max(1, revisions.last() + 1 - app.world.dice(6));
-        feed = ChangeFeed.start(app.services.watches(), app.process, range, next, this::onChanges);
+        feed = ChangeFeed.start(app.services, app.process, range, next, this::onChanges);
         app.when(feed.ended(), (nothing, failure) -> onEnd(failure));
     }
 

@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -142,6 +143,40 @@ abstract class WatchCases extends QuorateCases {
         });
         store.put(key("a"), "1");
         assertThat(end(watch)).isSameAs(thrown);
+    }
+
+    @Test
+    void aViewThatHasFailedLogsThatAndServesNoState() throws Exception {
+        try (LibraryLog log = new LibraryLog(prefix)) {
+            store.view(prefix).close();
+            View view = store.view(
+                    prefix, changes -> Integer.parseInt(changes.get(0).text()));
+            long revision = store.put(key("limit"), "ten");
+            Throwable thrown = end(view);
+            assertThatThrownBy(view::snapshot)
+                    .isInstanceOf(QuorateException.class)
+                    .hasCause(thrown);
+            assertThatThrownBy(view::revision).isInstanceOf(QuorateException.class);
+            assertThatThrownBy(() -> view.await(revision)).isInstanceOf(QuorateException.class);
+            assertThat(log.records).singleElement().satisfies(record -> {
+                assertThat(record.getMessage()).startsWith("the view of \"" + prefix + "\" has ended");
+                assertThat(record.getThrown()).isSameAs(thrown);
+            });
+        }
+    }
+
+    @Test
+    void theFirstCallOfAListenerFindsItsViewInAField() throws Exception {
+        store.put(key("a"), "1");
+        for (int i = 0; i < 30; i++) {
+            AtomicReference<View> field = new AtomicReference<>();
+            CompletableFuture<Boolean> assigned = new CompletableFuture<>();
+            field.set(store.view(prefix, changes -> assigned.complete(field.get() != null)));
+            try (View view = field.get()) {
+                assertThat(view.snapshot().entries()).hasSize(1);
+                assertThat(assigned.get()).isTrue();
+            }
+        }
     }
 
     @Test

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.Change;
+import dev.quorate.CompactedException;
+import dev.quorate.Quorate;
+import dev.quorate.Subscription;
+import dev.quorate.View;
+import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client whose address leads to another history with the same cluster id, as after a restore. */
+@Timeout(120)
+class ReplacedHistoryTest {
+    private final EmbeddedMember first = member();
+    private final EmbeddedMember second = member();
+    private final Quorate restored = second.client();
+    private final MovableAddress address = new MovableAddress(first.clientUrls().get(0));
+    private final Quorate store = Quorate.builder(address.url())
+            .timeLimit(Duration.ofSeconds(30))
+            .ttl(Duration.ofMinutes(10))
+            .open();
+    private final LibraryLog log = new LibraryLog("\"c/");
+    private final BlockingQueue<List<Change>> calls = new LinkedBlockingQueue<>();
+
+    ReplacedHistoryTest() throws IOException {}
+
+    private static EmbeddedMember member() {
+        return EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        log.close();
+        store.close();
+        address.close();
+        first.close();
+        second.close();
+    }
+
+    /** Moves the client to the second member, after some further writes there. */
+    private void restore(int writes) throws IOException {
+        for (int i = 0; i < writes; i++) {
+            restored.put("other", "");
+        }
+        address.moveTo(second.clientUrls().get(0));
+    }
+
+    private static <T> T soon(CompletableFuture<T> future) throws Exception {
+        return future.get(30, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aViewListsAgain(int writes) throws Exception {
+        store.put("c/kept", "1");
+        restored.put("c/kept", "1");
+        store.put("c/mode", "lost");
+        store.put("c/ghost", "1");
+        View view = store.view("c/", calls::add);
+        assertThat(calls.take()).hasSize(3);
+        view.await(store.put("other", ""));
+
+        long revision = restored.put("c/mode", "new");
+        restore(writes);
+        assertThat(view.await(revision).entries()).isEqualTo(restored.list("c/").toList());
+        assertThat(calls.take())
+                .extracting(change -> change.key() + (change.deleted() ? " deleted" : "=" + change.text()))
+                .containsExactly("c/ghost deleted", "c/mode=new");
+        assertThat(log.next().getMessage())
+                .startsWith("the view of \"c/\" lists again, because the store was restored");
+        assertThat(view.await(restored.put("c/later", "1")).entries()).hasSize(3);
+        assertThat(log.records).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aWatchEnds(int writes) throws Exception {
+        Subscription watch = store.watch("c/", calls::add);
+        store.put("c/mode", "lost");
+        store.put("c/mode", "lost");
+        assertThat(calls.take().get(0).revision())
+                .isLessThan(calls.take().get(0).revision());
+
+        restored.put("c/mode", "new");
+        restore(writes);
+        assertThatThrownBy(() -> soon(watch.ended().toCompletableFuture()))
+                .hasCauseInstanceOf(CompactedException.class);
+        assertThat(log.next().getMessage()).startsWith("the watch of \"c/\" has ended: the store was restored");
+        assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void aWatchContinuesInAHistoryThatHasAllItsChanges() throws Exception {
+        store.watch("c/", calls::add);
+        store.put("c/a", "1");
+        restored.put("c/a", "1");
+        assertThat(calls.take()).hasSize(1);
+        restored.put("c/b", "1");
+        restore(0);
+        assertThat(calls.take()).extracting(Change::key).containsExactly("c/b");
+    }
+}
