@@ -61,6 +61,7 @@ final class ConfigPrefix {
     /** Opens the view, or throws once if it has ended. The callback runs after each change and at the end. */
     void follow(Quorate store, Runnable changed) {
         if (view == null) {
+            var unusedValue = store.get(prefix); // unlike a view, it says why it cannot connect
             View opened = store.view(prefix, changes -> changed.run());
             var unused = opened.ended().whenComplete((closed, failure) -> {
                 end = failure == null

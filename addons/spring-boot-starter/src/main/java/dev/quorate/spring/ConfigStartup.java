@@ -17,6 +17,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>, Ordered {
     private final DeferredLog log = new DeferredLog();
     private @Nullable ImportedStore imported;
+    private boolean loaded;
 
     /** After Boot has loaded the files, and before it configures logging. */
     @Override
@@ -27,9 +28,14 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
     @Override
     public void onApplicationEvent(SpringApplicationEvent event) {
         if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
-            load(prepared.getEnvironment());
+            imported = null;
+            loaded = load(prepared.getEnvironment(), false);
         } else if (event instanceof ApplicationContextInitializedEvent initialized) {
             log.switchTo(ConfigStartup.class);
+            // An initializer or a test may have set the URL by now.
+            if (!loaded && !load(initialized.getApplicationContext().getEnvironment(), true)) {
+                log.warn("Nothing is imported from Quorate, because quorate.url is not set");
+            }
             if (imported != null) {
                 imported.joinTo(initialized.getApplicationContext());
             }
@@ -42,18 +48,18 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
         }
     }
 
-    private void load(ConfigurableEnvironment environment) {
-        imported = null;
+    /** Returns false if there is an import, but no URL. */
+    private boolean load(ConfigurableEnvironment environment, boolean lastChance) {
         List<ConfigLocations.Place> places = ConfigLocations.in(environment);
         if (places.isEmpty()) {
-            return;
+            return true;
         }
-        if (places.stream().allMatch(place -> place.optional)
-                && QuorateProperties.of(environment).url().isBlank()) {
-            log.warn("Nothing is imported from Quorate, because quorate.url is not set");
-            return;
+        boolean needed = lastChance && places.stream().anyMatch(place -> !place.optional);
+        if (!needed && QuorateProperties.of(environment).url().isBlank()) {
+            return false;
         }
         imported = new ImportedStore(places, environment);
         imported.load(environment, log);
+        return true;
     }
 }

@@ -99,8 +99,8 @@ final class ImportedStore {
             if (!value.equals(settings.get(name))) {
                 throw new QuorateSettingsException(
                         name + " was set after the store had been opened for spring.config.import",
-                        "Set it in a file, a variable or an argument: not in the store, and not with"
-                                + " @PropertySource or @DynamicPropertySource.");
+                        "Set it in a file, a variable or an argument, and not in the store. A test can set it later"
+                                + " only if none of these has quorate.url.");
             }
         });
         return store;

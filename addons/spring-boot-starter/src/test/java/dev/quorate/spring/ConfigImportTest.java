@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,8 @@ class ConfigImportTest {
     /** Fills a directory with keys and values, and returns its URL. */
     private String stored(String... pairs) {
         String url = "file:" + folder.resolve("data");
-        try (Quorate store = Quorate.open(url)) {
+        try (Quorate store =
+                Quorate.builder(url).timeLimit(Duration.ofMinutes(5)).open()) {
             for (int i = 0; i < pairs.length; i += 2) {
                 store.put(pairs[i], pairs[i + 1]);
             }
@@ -289,11 +291,18 @@ class ConfigImportTest {
 
     @Test
     void skipsAnOptionalImportWithoutAUrl(CapturedOutput output) {
+        open.add(new SpringApplication(Object.class).run("--spring.main.banner-mode=off", "--" + OPTIONAL_SHOP));
+        assertThat(output.getAll()).contains("Nothing is imported from Quorate");
+    }
+
+    @Test
+    void takesTheUrlFromAnInitializer() {
+        String url = stored("shop/a", "1");
         application.addInitializers(late -> late.getEnvironment()
                 .getPropertySources()
-                .addFirst(new MapPropertySource("late", Map.of("quorate.url", "mem:"))));
-        assertThat(start(OPTIONAL_SHOP).get("key")).isEmpty();
-        assertThat(output.getAll()).contains("Nothing is imported from Quorate");
+                .addFirst(new MapPropertySource("late", Map.of("quorate.url", url))));
+        start(SHOP);
+        assertThat(property("a")).isEqualTo("1");
     }
 
     @Test
