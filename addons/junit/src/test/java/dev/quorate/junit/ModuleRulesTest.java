@@ -99,6 +99,7 @@ class ModuleRulesTest {
         assertThat(Pattern.compile("(?s)```java\\R(.*?)```")
                         .matcher(Files.readString(ROOT.resolve("docs/java/testing.md")))
                         .results())
+                .filteredOn(block -> !block.group(1).startsWith("@SpringBootTest")) // that example has no Spring
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block.group(1)));
     }

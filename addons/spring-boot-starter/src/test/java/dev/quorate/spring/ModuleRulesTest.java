@@ -84,7 +84,8 @@ class ModuleRulesTest {
     void showsOnlyCodeOfTheExample() throws IOException {
         Path sources = ROOT.resolve("examples/spring-boot/src/main/java/example");
         String example = Files.readString(sources.resolve("ReportJob.java"))
-                + Files.readString(sources.resolve("Application.java"));
+                + Files.readString(sources.resolve("Application.java"))
+                + Files.readString(Path.of("src/test/java/dev/quorate/spring/GuideTest.java"));
         assertThat(find("(?s)```java\n(.*?)```", GUIDE))
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block));
