@@ -41,6 +41,14 @@ test('the view of the cluster', async (t) => {
     await screenshot(page, 'cluster');
   });
 
+  await t.test('keeps the id of a member on one line of a narrow screen', async () => {
+    const wide = page.viewportSize();
+    await page.setViewportSize({ width: 390, height: 800 });
+    await until('one line', () => region('Members').locator('code').first().evaluate((id) => id.getClientRects().length === 1));
+    await screenshot(page, 'cluster-narrow');
+    await page.setViewportSize(wide);
+  });
+
   await t.test('derives exact figures from two readings', async () => {
     const [steady, restarted] = await page.evaluate(async () => {
       const { traffic } = await import('./metrics.js');

@@ -123,17 +123,20 @@ class Member {
   }
 }
 
-/** Starts the members m1, m2, ... on free ports of the loopback interface, for the test `t` and its subtests. */
-export async function startCluster(t, size = 3, flags = []) {
+/**
+ * Starts the members m1, m2, ... on free ports of the loopback interface, for the test `t` and its subtests.
+ * With `secure`, each also listens on its `secureUrl`; the flags must then name a certificate.
+ */
+export async function startCluster(t, size = 3, flags = [], secure = false) {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-console-'));
   const ports = [];
-  while (ports.length < 2 * size) ports.push(await freePort(ports));
-  const urls = ports.map((port) => `http://127.0.0.1:${port}`);
+  while (ports.length < 3 * size) ports.push(await freePort(ports));
+  const urls = ports.map((port, i) => `${i < 2 * size ? 'http' : 'https'}://127.0.0.1:${port}`);
   const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
   const members = names.map((name, i) => new Member(name, urls[i], [
     `--name=${name}`,
     `--data-dir=${join(folder, name)}`,
-    `--listen-client-urls=${urls[i]}`,
+    `--listen-client-urls=${urls[i]}${secure ? `,${urls[2 * size + i]}` : ''}`,
     `--advertise-client-urls=${urls[i]}`,
     `--listen-peer-urls=${urls[size + i]}`,
     `--initial-advertise-peer-urls=${urls[size + i]}`,
@@ -142,6 +145,7 @@ export async function startCluster(t, size = 3, flags = []) {
     '--unsafe-no-fsync',
     ...flags,
   ]));
+  if (secure) members.forEach((member, i) => (member.secureUrl = urls[2 * size + i]));
   t.after(async () => {
     await Promise.allSettled(members.map((member) => member.stop()));
     await rm(folder, { recursive: true, force: true });

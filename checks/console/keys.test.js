@@ -65,46 +65,118 @@ test('keys', async (t) => {
     await open({ prefix: 'odd/' });
     await row(`${markup}\\xff\\x0a`).click();
     await page.reload(); // the address holds the exact key
+    await see('3c 2f 70 72', '.value');
+    await button('Text').click();
+    await see('This is not UTF-8');
     assert.equal(await page.locator('.value').textContent(), '</pre><script>alert(3)</script>\\xc3(\\xed\\xa0\\x80\\xe2\\x80\\xaeé\\x5cx41');
     assert.equal(await page.locator('.name').textContent(), `odd/${markup}\\xff\\x0a`);
     assert.equal(await page.locator('main img, main script').count(), 0);
     await screenshot(page, 'keys-markup');
   });
 
+  await t.test('shows valid UTF-8 as it is, and names its invisible characters', async () => {
+    const text = 'out=C:\\build\\x64\\release\r\nمی\u200cخواهم\r\n';
+    await member.put('exact', text.replaceAll('\r', ''));
+    await member.put('exact', text);
+    await open({ key: 'exact' });
+    assert.equal(await page.locator('.value').textContent(), text);
+    await see('Invisible characters: CR, U+200C.');
+    assert.equal(await page.locator('.diff ins').first().getAttribute('data-invisible'), 'CR');
+    await screenshot(page, 'keys-invisible');
+  });
+
+  await t.test('tells apart names that look alike', async () => {
+    const names = { 'a': 'a', 'a ': 'a\\x20', 'a\u00a0': 'a\\xc2\\xa0', 'a\ufe0f': 'a\\xef\\xb8\\x8f', 'e\u0301': 'e\\xcc\\x81', '\u00e9': '\u00e9', '\u0430': '\u0430' };
+    await putAll(Object.keys(names).map((name) => `alike/${name}`));
+    await open({ prefix: 'alike/' });
+    await see('7 keys', '.browser');
+    assert.deepEqual(await page.locator('.tree .key').allTextContents(), Object.values(names));
+    await page.getByTitle('alike/\\xd0\\xb0').click();
+    await see('With escapes: alike/\\xd0\\xb0');
+  });
+
   await t.test('an edit keeps the lease and the other bytes', async () => {
     const { ID: lease } = await member.call('/v3/lease/grant', { TTL: 3600, ID: '9007199254740993' });
-    const everyByte = String.fromCharCode(...Array(256).keys());
-    for (const [i, value] of ['\xef\xbb\xbfa\r\nb\r\n', `\na\r\nb\nc\r\\x41\\${everyByte}`].entries()) {
-      await member.call('/v3/kv/put', { key: base64(`edit/${i}`), value: base64(bytes(value)), lease });
+    const texts = ['\ufeffa\r\nb\r\n', '\nC:\\build\\x64\t\u200c\u00a0\u2028e\u0301 '].map((text) => [Buffer.from(text), '!']);
+    const others = ['a\r\nb\nc', 'a\rb', '\x08\x01\x10', String.fromCharCode(...Array(256).keys())].map((text) => [bytes(text), '21']);
+    for (const [i, [value, typed]] of [...texts, ...others].entries()) {
+      await member.call('/v3/kv/put', { key: base64(`edit/${i}`), value: base64(value), lease });
       await open({ key: `edit/${i}` });
       await button('Edit').click();
       await page.keyboard.press('Control+End');
-      await page.keyboard.type('!');
+      await page.keyboard.type(typed);
       await page.keyboard.press('Control+Enter');
-      await holds(`edit/${i}`, bytes(`${value}!`));
+      await holds(`edit/${i}`, Buffer.concat([value, bytes('!')]));
       assert.equal((await stored(`edit/${i}`)).lease, lease);
+    }
+    await see(/3,\d{3} s of 3,600 s remain/, '.facts');
+  });
+
+  await t.test('text is saved as it is typed, and a change to hex keeps the bytes', async () => {
+    const text = 'C:\\build\\x64\\new 👩‍💻\n';
+    await open({ prefix: 'plain\\xff/' });
+    await button('New key').click();
+    await page.keyboard.insertText('\\x64');
+    await editor.fill(text);
+    await button('Edit as hex').click();
+    await button('Edit as text').click();
+    await button('Save').click();
+    await see('👩‍💻', '.value');
+    const key = bytes('plain\xff/\\x64');
+    assert.equal((await stored(key))?.value, base64(text));
+    await button('Edit').click();
+    assert.equal(await editor.inputValue(), text);
+    await button('Edit as hex').click();
+    await editor.fill('08 1 f');
+    await button('Save').click();
+    await see('“1” is not hex', '[role=alert]');
+    await editor.fill('08 01 FF10');
+    await button('Edit as text').click();
+    await see('As text, this value would change', '[role=alert]');
+    await button('Save').click();
+    await holds(key, bytes('\x08\x01\xff\x10'));
+  });
+
+  await t.test('asks before JSON becomes invalid, and shows a conflict as JSON', async () => {
+    await member.put('json', '{"replicas":3,"zone":"a"}');
+    await open({ key: 'json' });
+    await button('Edit').click();
+    assert.equal(await editor.inputValue(), '{"replicas":3,"zone":"a"}');
+    await editor.fill('{"replicas":6,"zone":"a"}');
+    await member.put('json', '{"replicas":3,"zone":"b"}');
+    await button('Save').click();
+    assert.equal(await page.locator('form del').first().textContent(), '-   "replicas": 3,');
+    await button('Indent JSON').click();
+    await button('Overwrite').click();
+    await holds('json', '{\n  "replicas": 6,\n  "zone": "a"\n}');
+    await see('"replicas": 6', '.value');
+    await button('Edit').click();
+    await editor.fill('{"replicas":6,}');
+    await button('Save').click();
+    await see('the stored value is valid JSON, and yours is not', '[role=alert]');
+    await screenshot(page, 'keys-json');
+    assert.equal((await stored('json')).version, '3');
+    await button('Save anyway').click();
+    await holds('json', '{"replicas":6,}');
+  });
+
+  await t.test('many windows leave connections for a save', async () => {
+    await member.put('windows/a', 'old');
+    await open({ key: 'windows/a' });
+    const others = [await page.context().newPage(), await page.context().newPage()];
+    try {
+      for (const other of others) await other.goto(page.url());
+      for (const other of others) await other.locator('.history li').waitFor();
+      await button('Edit').click();
+      await editor.fill('new');
+      await button('Save').click();
+      for (const each of [page, ...others]) await each.locator('.value', { hasText: 'new' }).waitFor();
+    } finally {
+      await Promise.all(others.map((other) => other.close()));
     }
   });
 
-  await t.test('plain text is saved as it is typed, and escapes only on request', async () => {
-    const text = 'C:\\build\\x64\\new 👩‍💻\n';
-    await open();
-    await button('New key').click();
-    await page.keyboard.insertText('plain\\x64');
-    await editor.fill(text);
-    await button('Save').click();
-    await see('👩‍💻', '.value');
-    assert.equal((await stored('plain\\x64'))?.value, base64(text));
-    await button('Edit').click();
-    assert.equal(await editor.inputValue(), text);
-    await page.getByLabel('Escapes').check();
-    await editor.fill('\\xff');
-    await button('Save').click();
-    await holds('plain\\x64', bytes('\xff'));
-  });
-
-  await t.test('a save whose answer was lost can be repeated, and is shown without a watch', async () => {
-    await page.route('**/v3/watch', (route) => route.continue({ postData: { create_request: { key: base64('silent') } } }));
+  await t.test('a save whose answer was lost can be repeated', async () => {
     await member.put('twice', 'old');
     await open({ key: 'twice' });
     await button('Edit').click();
@@ -158,6 +230,15 @@ test('keys', async (t) => {
     assert.deepEqual([(await stored('new/taken')).value, (await stored('new/free')).value], [base64('old'), base64('fresh')]);
   });
 
+  await t.test('Enter in the name of a new key goes to its value', async () => {
+    await open({ prefix: 'new/' });
+    await button('New key').click();
+    await page.keyboard.type('typed\nvalue');
+    await page.keyboard.press('Control+Enter');
+    await holds('new/typed', 'value');
+    assert.equal((await stored('new/typed')).version, '1');
+  });
+
   await t.test('the history has diffs, and ends at a compaction', async () => {
     const revisions = [];
     for (let i = 1; i <= 6; i++) revisions.push((await member.put('history', `a${i}\nsame\nb${i}`)).header.revision);
@@ -167,6 +248,37 @@ test('keys', async (t) => {
     await see('Earlier versions have been compacted');
     assert.equal(await page.locator('.history li').count(), 5);
     assert.deepEqual(await page.locator('.diff').first().locator('*').allTextContents(), ['- a5', '+ a6', '  same', '- b5', '+ b6']);
+  });
+
+  await t.test('restores a deleted key after a reload, and an older version', async () => {
+    await member.put('undo', 'an earlier life');
+    await remove('undo');
+    await member.put('undo', 'one\r\n');
+    await member.put('undo', bytes('two\xff'));
+    await remove('undo');
+    await open({ key: 'undo' });
+    await page.reload();
+    await see('74 77 6f ff', '.value');
+    await screenshot(page, 'keys-deleted');
+    await button('Restore…').click();
+    await button('Save').click();
+    await holds('undo', bytes('two\xff'));
+
+    await member.put('undo', 'three');
+    await see('three', '.history ins');
+    await button('Restore version 1').click();
+    await member.put('undo', 'four');
+    await button('Save').click();
+    await button('Overwrite').click();
+    await holds('undo', bytes('two\xff'));
+
+    await see('74 77 6f ff', '.value');
+    await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true, configurable: true }));
+    await member.put('undo', 'written while the tab was hidden');
+    await remove('undo');
+    await page.evaluate(() => delete document.hidden);
+    await see('This key has been deleted');
+    await see('written while the tab was hidden', '.value');
   });
 
   await t.test('a deletion removes no more keys than it has said', async () => {
@@ -238,7 +350,50 @@ test('keys', async (t) => {
     await shows('200 keys', folders.slice(0, 30).flatMap((folder) => [folder, '5']));
     await button('Next').click();
     await shows('Page 2', folders.slice(30).flatMap((folder) => [folder, '5']));
-    await page.unroute('**/v3/kv/range');
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
+
+  await t.test('Back returns to the page of a folder', async () => {
+    await open({ prefix: 'wide/' });
+    await button('Next').click();
+    await row('0035/').click();
+    await see('5 keys', '.browser');
+    await page.goBack();
+    await see('Page 2', '.browser');
+    await row('0035/').waitFor();
+  });
+
+  await t.test('searches for a part of a name page by page, stops and continues', async () => {
+    await putAll(['/config/checkout', 'zone/CheckOut/a']);
+    const found = () => page.locator('.tree .key').allTextContents();
+    const requests = [];
+    await page.route('**/v3/kv/range', (route) => {
+      const request = route.request().postDataJSON();
+      return request.limit === 1000 && requests.push(request) === 2 ? undefined : route.continue(); // the second page stays away
+    });
+    await open();
+    await page.getByLabel('Part of a name').fill('checkout');
+    await page.keyboard.press('Enter');
+    await until('the request for the second page', () => requests.length === 2);
+    await button('Stop').click();
+    await button('Search further').waitFor();
+    await see(/1 found in 1,000 of 5,\d{3} keys/, '.browser');
+    assert.deepEqual([await found(), requests.length], [['/config/checkout'], 2]);
+    await screenshot(page, 'keys-search');
+    await button('Search further').click();
+    await see(/2 found in 5,\d{3} keys/, '.browser');
+    assert.deepEqual(await found(), ['/config/checkout', 'zone/CheckOut/a']);
+    assert.ok(requests.every((request) => request.keys_only));
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+
+    await search('zone/');
+    await see('1 found in 1 key', '.browser');
+    assert.equal(await button('Delete all…').count(), 0); // it would delete more than the matches
+    await row('CheckOut/a').click();
+    await see('zone/CheckOut/a', '.name');
+    await open({ prefix: 'big/many/', part: '0' });
+    await button('Search further').waitFor();
+    await see('1,000 found in 1,000 of 5,000 keys', '.browser');
   });
 
   await t.test('says that the member is gone, and goes on when it is back', async () => {
@@ -278,9 +433,10 @@ test('keys', async (t) => {
     await see('invalid user ID or password', 'dialog');
     await screenshot(page, 'login');
     await logIn('right');
-    await see('Your roles do not allow this', '.browser');
-    await button('span/b up to span/m').waitFor();
-    await screenshot(page, 'keys-refused');
+    await see('1 key', '.browser');
+    assert.equal(await page.getByLabel('Prefix').inputValue(), 'shared/');
+    assert.equal(await page.getByRole('alert').count(), 0);
+    await screenshot(page, 'keys-permitted');
     await button('span/b up to span/m').click();
     await row('span/').click();
     await row('b').waitFor();
@@ -288,13 +444,11 @@ test('keys', async (t) => {
     assert.deepEqual(await page.evaluate(() => [localStorage.length, document.cookie]), [0, '']);
 
     await open({ key: 'secret/a' });
-    await see('permission denied', '[aria-label=Key]');
+    await see('Your roles do not allow you to read this key', '[aria-label=Key]');
     await button('shared/*').click();
     await row('a').click();
-    await button('Edit').click();
-    await button('Save').click();
-    await see('permission denied', 'form');
-    await button('Cancel').click();
+    await see('The key was created');
+    assert.equal(await page.getByRole('button', { name: /Edit|Delete|Restore/ }).count(), 0);
 
     await open({ key: 'team/a' });
     await button('Edit').click();

@@ -13,7 +13,7 @@ test('the views of leases and of access', async (t) => {
   const press = (role, name) => page.getByRole(role, { name, exact: true }).press('Enter');
   const grant = (ID) => member.call('/v3/lease/grant', { ID, TTL: 3600 });
   const attach = (key, lease) => member.call('/v3/kv/put', { key: base64(key), lease });
-  const refused = (what) => page.getByRole('alert').filter({ hasText: new RegExp(`Cannot ${what}.*permission denied`) }).waitFor();
+  const refused = (what) => page.getByText(`Your roles do not allow you to ${what}.`).waitFor();
   async function open(hash) {
     await page.goto(`${member.url}/console/${hash}`);
     await page.reload();
@@ -140,6 +140,7 @@ test('the views of leases and of access', async (t) => {
     await press('link', 'Leases');
     await refused('list the leases');
     await refused('look for locks');
+    assert.equal(await page.getByRole('alert').count(), 0);
     await pictures('leases-refused');
     await open('#/leases?lease=2');
     await refused('read this lease');

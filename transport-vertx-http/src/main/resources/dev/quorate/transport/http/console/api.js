@@ -30,6 +30,20 @@ export function logOut() {
 }
 
 /**
+ * Returns why a request has failed. The gateway answers with JSON, the server around it with plain text.
+ * @param {string} path
+ * @param {Response} response
+ * @returns {Promise<string>}
+ */
+async function reasonOf(path, response) {
+  const plain = response.headers.get("Content-Type")?.startsWith("text/plain");
+  const body = await (plain ? response.text() : response.json()).catch(() => "");
+  const text = plain ? body.trim() : "";
+  if (text.includes("CommonName")) return `${text}. Use a client certificate without a common name (CN), and log in with a password.`;
+  return body?.message ?? body?.error?.message ?? `${path} answered with status ${response.status}. ${text}`.trim();
+}
+
+/**
  * Sends a request. One that is refused for its token had no effect, so it is sent again after a login.
  * @param {string} path
  * @param {object} request
@@ -60,8 +74,7 @@ async function post(path, request, signal, headers) {
     }
     hooks.reached(true);
     if (response.ok) return response;
-    const body = await response.json().catch(() => ({}));
-    const text = body.message ?? body.error?.message ?? `${path} answered with status ${response.status}.`;
+    const text = await reasonOf(path, response);
     if (!NEEDS_LOGIN.test(text) || path === "/v3/auth/authenticate") throw new Error(text);
     if (token === sessionStorage.getItem("token")) await hooks.login();
   }

@@ -1,8 +1,8 @@
 // Changes of keys: the editor, and the question before a deletion.
 
-import { display, fromBase64, parse, toBase64 } from "./bytes.js";
+import { display, fromBase64, hex, invisibleIn, isBinary, textOf, toBase64, utf8 } from "./bytes.js";
 import { button, fill, h, modal, problem } from "./dom.js";
-import { diffView } from "./format.js";
+import { diffView, formatOf, indented } from "./format.js";
 import { planDeletion, swap } from "./store.js";
 
 /**
@@ -21,26 +21,69 @@ const isUncertain = (error) => /does not answer|timed out|deadline exceeded|lead
 export const keysText = (count) => `${count.toLocaleString("en")} ${count === 1n ? "key" : "keys"}`;
 
 /**
- * Opens an editor. When it ends, it sends the event "done" up, with the key as its detail if it has saved one.
- * @param {import("./store.js").Stored | undefined} original absent for a new key
- * @param {string} [prefix] start of the name of a new key
+ * Returns a text area for a value. It has only one kind of line end and no control characters, so it holds any
+ * other value as hex. `read` throws if that is no valid hex.
+ * @param {Uint8Array} initial
+ * @param {(error: unknown) => void} onFailure
  */
-export function openEditor(original, prefix = "") {
-  const id = original?.key ?? "";
-  const text = display(fromBase64(original?.value), true);
-  // A text area knows only LF. If every line ends with CR LF, saving restores that; other CRs are escapes.
-  const crlf = text.includes("\n") && !/(?<!\\x0d)\n/.test(text);
-  const lines = crlf ? text.replaceAll("\\x0d\n", "\n") : text;
-  // Escapes are on only where the bytes need them. Otherwise they would change pasted text such as build\x64.
-  const escapes = h("input", { type: "checkbox", checked: [prefix, lines].some((part) => /\\x(?!5c)[0-9a-f]{2}/.test(part)) });
-  const shown = (/** @type {string} */ part) => (escapes.checked ? part : part.replaceAll("\\x5c", "\\"));
-  const bytesOf = (/** @type {string} */ part) => (escapes.checked ? parse(part) : new TextEncoder().encode(part));
-  const name = h("input", { class: "mono", required: true, spellcheck: "false", value: shown(prefix) });
+function valueField(initial, onFailure) {
   const area = h("textarea", { rows: 12, spellcheck: "false", "aria-label": "Value" });
-  area.value = shown(lines);
+  const note = h("p", { class: "muted" });
+  const tools = h("span", { class: "actions" });
+  /** @type {string | undefined} The end of a line, or undefined for hex. */
+  let end;
+
+  function read() {
+    if (end) return utf8(area.value.replaceAll("\n", end));
+    const wrong = area.value.split(/\s+/).find((word) => word.length % 2 || /[^0-9a-f]/i.test(word));
+    if (wrong) throw new Error(`“${wrong.slice(0, 20)}” is not hex. Write each byte as two digits, such as 0a.`);
+    return Uint8Array.from(area.value.match(/\S\S/g) ?? [], (digits) => parseInt(digits, 16));
+  }
+
+  /** @param {string} label @param {() => void} action */
+  const tool = (label, action) => button(label, () => Promise.resolve().then(action).then(() => area.focus(), onFailure));
+
+  /** Returns whether the value is shown as text. @param {Uint8Array} bytes @param {boolean} asText if possible */
+  function write(bytes, asText) {
+    const text = textOf(bytes) ?? "";
+    const lines = text.replaceAll("\r\n", "\n");
+    end = ["\n", "\r\n"].find((each) => asText && !isBinary(bytes) && !lines.includes("\r") && lines.replaceAll("\n", each) === text);
+    area.value = end ? lines : Array.from(bytes, (byte, i) => hex(byte) + (i % 16 === 15 ? "\n" : " ")).join("");
+    const invisible = invisibleIn(lines);
+    const hint = `Lines end with ${end === "\n" ? "LF" : "CR LF"}.${invisible && ` Invisible characters: ${invisible}.`}`;
+    fill(note, end ? hint : "Hex, with two digits for each byte.", " Ctrl+Enter saves.");
+    fill(tools, end ? [tool("Edit as hex", () => write(read(), false)), tool("Indent JSON", indent)] : tool("Edit as text", () =>
+      write(read(), true) || onFailure("As text, this value would change: it has invalid UTF-8, control characters or mixed line ends.")));
+    return Boolean(end);
+  }
+
+  function indent() {
+    const text = indented(read());
+    if (!text) throw new Error("This value is not valid JSON.");
+    area.value = (area.value.startsWith("\ufeff") ? "\ufeff" : "") + text + (area.value.endsWith("\n") ? "\n" : "");
+  }
+
+  write(initial, true);
+  return { area, note, tools, read };
+}
+
+/**
+ * Opens an editor. When it ends, it sends the event "done" up, with the key as its detail if it has saved one.
+ * @param {string} id the key, or "" for a new key
+ * @param {Uint8Array} start the value to begin with, or the prefix of a new key
+ * @param {import("./store.js").Stored} [original] the version to replace, if the key exists
+ */
+export function openEditor(id, start, original) {
+  const prefix = id ? "" : display(start);
+  const name = h("input", { class: "mono", required: true, spellcheck: "false", value: prefix });
+  // Only the prefix can have escapes: they would change a name that is typed, such as build\x64.
+  const typedKey = () => (name.value.startsWith(prefix) ? Uint8Array.from([...start, ...utf8(name.value.slice(prefix.length))]) : utf8(name.value));
+  const { area, note, tools, read } = valueField(id ? start : new Uint8Array(), (error) => fill(outcome, problem(error)));
   const outcome = h("div");
   let saving = false;
   let unsure = false;
+  /** @type {string | undefined} The text that the user wants to save, although it is no JSON. */
+  let accepted;
 
   /** @param {Uint8Array} [key] */
   function close(key) {
@@ -52,17 +95,22 @@ export function openEditor(original, prefix = "") {
   async function save(expected) {
     if (saving) return;
     saving = area.readOnly = true;
-    const key = original ? fromBase64(id) : bytesOf(name.value);
-    const value = bytesOf(crlf ? area.value.replaceAll("\n", "\r\n") : area.value);
+    const key = id ? fromBase64(id) : typedKey();
     try {
+      const [value, typed] = [read(), area.value];
+      if (accepted !== typed && indented(fromBase64(expected?.value)) && !indented(value)) {
+        const anyway = button("Save anyway", () => ((accepted = typed), save(expected)), { class: "danger" });
+        return fill(outcome, problem("Not saved: the stored value is valid JSON, and yours is not."), anyway);
+      }
       const { saved, current } = await swap(toBase64(key), value, expected);
       // An equal value may be that of an earlier attempt, whose answer was lost.
       if (saved || (unsure && current && (current.value ?? "") === toBase64(value))) return close(key);
+      const theirs = fromBase64(current?.value);
       const change = current ? `changed this key at revision ${current.mod_revision}` : "deleted this key";
       fill(
         outcome,
         problem(`Not saved: ${original || !current ? `someone ${change}` : "this key exists already"}. Your text is still here.`),
-        current && [h("p", {}, "From the stored value to yours:"), diffView(fromBase64(current.value), value, "Text")],
+        current && [h("p", {}, "From the stored value to yours:"), diffView(theirs, value, formatOf(theirs, value))],
         h("p", {}, button(current ? "Overwrite" : "Create it again, without a lease", () => save(current), { class: "danger" })),
       );
     } catch (error) {
@@ -76,16 +124,22 @@ export function openEditor(original, prefix = "") {
   const form = h(
     "form",
     {},
-    !original && h("label", {}, "Key", name),
+    !id && h("label", {}, "Key", name),
     area,
-    h("label", { class: "actions" }, escapes, "Escapes: \\xff stands for one byte, and \\x5c for a backslash"),
-    h("p", { class: "muted" }, `Lines end with ${crlf ? "CR LF" : "LF"}. Ctrl+Enter saves.`),
-    h("div", { class: "actions" }, h("button", { class: "primary" }, "Save"), button("Cancel", () => close())),
+    note,
+    Boolean(id) && !original && h("p", {}, "Saving creates the key again, without a lease."),
+    h("div", { class: "actions" }, h("button", { class: "primary" }, "Save"), button("Cancel", () => close()), tools),
     outcome,
   );
-  name.oninput = escapes.oninput = () => fill(outcome); // a conflict was that of the previous name
+  name.oninput = () => fill(outcome); // a conflict was that of the previous name
   form.oninput = () => (form.dataset.changed = "true");
-  form.onkeydown = (event) => void (event.key === "Enter" && (event.ctrlKey || event.metaKey) && form.requestSubmit());
+  form.onkeydown = (event) => {
+    if (event.key !== "Enter" || event.isComposing) return;
+    if (event.ctrlKey || event.metaKey) form.requestSubmit();
+    else if (event.target === name) area.focus(); // the browser would submit the form, with an empty value
+    else return;
+    event.preventDefault();
+  };
   form.onsubmit = (event) => {
     event.preventDefault();
     save(original);

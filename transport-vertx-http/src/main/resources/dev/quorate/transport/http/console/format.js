@@ -1,6 +1,6 @@
 // Values as text, JSON or hex, and the difference between two of them.
 
-import { display, hex } from "./bytes.js";
+import { display, hex, invisibleIn, isBinary, textOf } from "./bytes.js";
 import { button, fill, h } from "./dom.js";
 
 /** @typedef {"Text" | "JSON" | "Hex"} Format */
@@ -24,22 +24,28 @@ export function indented(bytes) {
   }
   let depth = 0;
   const line = () => `\n${"  ".repeat(Math.min(depth, 32))}`;
-  const result = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
     if (token.startsWith('"')) return token;
     if (token === "{" || token === "[") return (depth++, token + line());
     if (token === "}" || token === "]") return (depth--, line() + token);
     if (token === ",") return `,${line()}`;
     return token === ":" ? ": " : token.replace(/\s/g, "");
   });
-  return display(new TextEncoder().encode(result), true);
 }
+
+/**
+ * Returns the format that suits all of some values.
+ * @param {Uint8Array[]} values
+ * @returns {Format}
+ */
+export const formatOf = (...values) => (values.every(indented) ? "JSON" : values.some(isBinary) ? "Hex" : "Text");
 
 /**
  * @param {Uint8Array} bytes
  * @param {Format} format
  */
 function render(bytes, format) {
-  if (format !== "Hex") return (format === "JSON" && indented(bytes)) || display(bytes, true);
+  if (format !== "Hex") return (format === "JSON" && indented(bytes)) || (textOf(bytes) ?? display(bytes, true));
   return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, row) => {
     const part = [...bytes.subarray(row * 16, row * 16 + 16)];
     const ascii = part.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : "."));
@@ -48,7 +54,7 @@ function render(bytes, format) {
 }
 
 /**
- * Shows a value; of a long one, at first only the start.
+ * Shows a value; of a long one, at first only the start. A note names what the text does not show.
  * @param {Uint8Array} bytes
  * @param {Format} format
  */
@@ -56,7 +62,10 @@ export function valueView(bytes, format) {
   const text = render(bytes, format);
   const view = h("pre", { class: `value ${format}`, tabindex: 0, "data-id": "value" }, text.slice(0, SHOWN_CHARACTERS));
   if (text.length > SHOWN_CHARACTERS) view.append("\n", button("Show the rest", () => fill(view, text)));
-  return view;
+  const exact = textOf(bytes);
+  const invisible = invisibleIn(exact ?? "");
+  const note = exact === undefined ? "This is not UTF-8: \\xNN stands for a byte." : invisible && `Invisible characters: ${invisible}. Hex shows where.`;
+  return h("div", {}, view, format !== "Hex" && note !== "" && h("p", { class: "muted" }, note));
 }
 
 /**
@@ -99,7 +108,7 @@ export function diffView(before, after, format) {
   const shown = lines.flatMap((line, i) => (near[i] ? [line] : near[i - 1] ? [" …"] : []));
   const rows = shown.slice(0, DIFF_LINES_MAX).map((line) => {
     const text = line.length > SHOWN_CHARACTERS ? `${line.slice(1, SHOWN_CHARACTERS)}…` : line.slice(1);
-    return h(line[0] === "-" ? "del" : line[0] === "+" ? "ins" : "span", {}, `${line[0]} ${text}`);
+    return h(line[0] === "-" ? "del" : line[0] === "+" ? "ins" : "span", { "data-invisible": invisibleIn(text) || null }, `${line[0]} ${text}`);
   });
   const rest = shown.length - rows.length;
   return h("pre", { class: `diff ${format}` }, rows, rest > 0 && h("span", {}, `${rest} more lines`));

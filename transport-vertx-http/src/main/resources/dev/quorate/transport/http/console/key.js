@@ -1,10 +1,13 @@
 // One key: its value, its history and its editor.
 
-import { display, fromBase64, toBase64 } from "./bytes.js";
-import { afterClick, button, fill, h, problem, size } from "./dom.js";
+import { display, fromBase64, spelled, textOf, toBase64 } from "./bytes.js";
+import { afterClick, button, fill, h, problem, repeat, size } from "./dom.js";
 import { askToDelete, editors, openEditor } from "./edit.js";
-import { diffView, indented, valueView } from "./format.js";
-import { follow, readKey } from "./store.js";
+import { diffView, formatOf, valueView } from "./format.js";
+import { remaining, timeToLive } from "./leases.js";
+import { failure as cannot } from "./parts.js";
+import { covers } from "./rights.js";
+import { findDeleted, follow, readKey } from "./store.js";
 
 /** @typedef {import("./store.js").Stored} Stored */
 /** @typedef {import("./format.js").Format} Format */
@@ -19,10 +22,11 @@ const FORMATS = ["Text", "JSON", "Hex"];
  * @param {Format} format
  * @param {number} length how many changes
  * @param {Map<string, Stored | undefined>} earlier the version before each revision, as far as it has been read
+ * @param {(version: Stored) => HTMLElement | false} action returns the button of a row
  * @param {AbortSignal} signal
  * @returns {Promise<{rows: HTMLElement[], more: boolean}>}
  */
-async function readHistory(stored, format, length, earlier, signal) {
+async function readHistory(stored, format, length, earlier, action, signal) {
   const rows = [];
   /** @type {Stored | undefined} */
   let version = stored;
@@ -36,12 +40,13 @@ async function readHistory(stored, format, length, earlier, signal) {
       if (!String(error).includes("has been compacted")) throw error;
       note = "Earlier versions have been compacted.";
     }
+    const restore = action(version);
     version = earlier.get(revision);
     const change = version ? diffView(fromBase64(version.value), fromBase64(value), format) : h("p", { class: "muted" }, note);
     const whole = h("details");
     whole.addEventListener("toggle", () => whole.append(valueView(fromBase64(value), format)), { once: true });
     whole.append(h("summary", { "data-id": revision }, `Version ${number}`, h("span", { class: "muted" }, ` at revision ${revision}`)));
-    rows.push(h("li", {}, whole, change));
+    rows.push(h("li", {}, restore, whole, change));
   }
   return { rows, more: Boolean(version) };
 }
@@ -50,11 +55,13 @@ async function readHistory(stored, format, length, earlier, signal) {
  * Shows a key and follows its changes. A change never touches an open editor.
  * @param {HTMLElement} root
  * @param {Uint8Array} bytes
+ * @param {() => Promise<import("./rights.js").Rights>} rights
  * @param {AbortSignal} signal
  */
-export function showKey(root, bytes, signal) {
+export function showKey(root, bytes, rights, signal) {
   const key = toBase64(bytes);
   const [failure, facts, tools, body, history] = ["", "facts", "actions tools", "", ""].map((name) => h("div", { class: name }));
+  const [time, lookup] = [h("span", { class: "muted" }), h("span")];
   const earlier = new Map();
   /** @type {Stored | undefined} The latest version that was seen, also after a deletion. */
   let stored;
@@ -63,19 +70,40 @@ export function showKey(root, bytes, signal) {
   let exists = false;
   let length = HISTORY_STEP;
   let drawings = 0;
-  let following = new AbortController();
+  let writable = false;
+  let looking = new AbortController();
 
-  function edit() {
-    openEditor(stored);
+  /** Opens the editor with the value of a version. @param {Stored} [version] */
+  function edit(version) {
+    if (!editors.has(key)) openEditor(key, fromBase64(version?.value), exists ? stored : undefined);
     draw();
     body.querySelector("textarea")?.focus();
+  }
+
+  /** @param {Stored} version */
+  const restore = (version) => writable && version !== stored && !editors.has(key) &&
+    button("Restore…", () => edit(version), { "aria-label": `Restore version ${version.version}`, "data-id": `restore ${version.mod_revision}` });
+
+  /** Shows the last value of a deleted key, which this view may not have seen. */
+  async function lookUp() {
+    const current = AbortSignal.any([signal, looking.signal]);
+    fill(lookup, " Looking for an earlier value…");
+    await findDeleted(key, BigInt(stored?.mod_revision ?? 0), current, (found) => {
+      if (found.mod_revision === stored?.mod_revision) return;
+      stored = found;
+      draw();
+    }).then(() => fill(lookup, " No earlier value was found."), (error) => fill(lookup, cannot("look for an earlier value", error)));
+  }
+
+  async function readTime() {
+    if (exists && stored?.lease) fill(time, await timeToLive(BigInt(stored.lease).toString(16), false, signal).then(remaining, () => "time unknown"));
   }
 
   /** @param {Stored} stored */
   function factsOf({ value, version, create_revision, mod_revision, lease }) {
     const all = { Size: size(fromBase64(value).length), Version: version, "Created at revision": create_revision, "Changed at revision": mod_revision };
     const id = BigInt(lease ?? 0).toString(16);
-    const leased = lease ? h("a", { href: `#/leases?lease=${id}` }, id) : "none";
+    const leased = lease ? [h("a", { href: `#/leases?lease=${id}` }, id), " ", time] : "none";
     return Object.entries({ ...all, Lease: leased }).map(([name, fact]) => h("span", {}, h("small", { class: "muted" }, name), fact));
   }
 
@@ -83,9 +111,10 @@ export function showKey(root, bytes, signal) {
     const drawing = ++drawings;
     const editor = editors.get(key);
     const value = fromBase64(stored?.value);
-    const json = indented(value) !== undefined;
-    const format = chosen && (json || chosen !== "JSON") ? chosen : json ? "JSON" : "Text";
-    const absent = stored ? "This key has been deleted. Its last value follows." : "This key does not exist.";
+    const best = formatOf(value);
+    const json = best === "JSON";
+    const format = chosen && (json || chosen !== "JSON") ? chosen : best;
+    const absent = stored ? "This key has been deleted. Its last value follows." : ["This key does not exist.", lookup];
     fill(facts, exists && stored ? factsOf(stored) : h("p", { class: "bad", role: "status" }, absent));
     if (!editor?.isConnected) fill(body, editor ?? (stored && valueView(value, format)));
     tools.hidden = Boolean(editor) || !stored;
@@ -93,10 +122,11 @@ export function showKey(root, bytes, signal) {
       button(name, () => ((chosen = name), draw()), { "aria-pressed": `${name === format}`, disabled: name === "JSON" && !json }),
     );
     const remove = button("Delete…", () => askToDelete({ key }, display(bytes), signal));
-    fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), exists && [button("Edit", edit), remove]);
+    const change = button(exists ? "Edit" : "Restore…", () => edit(stored));
+    fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), writable && [change, exists && remove]);
     if (!stored) return;
     try {
-      const { rows, more } = await readHistory(stored, format, length, earlier, signal);
+      const { rows, more } = await readHistory(stored, format, length, earlier, restore, signal);
       const older = more && button("Older versions", () => ((length += HISTORY_STEP), draw()));
       if (drawing === drawings) fill(history, h("h3", {}, "History"), h("ol", { class: "history" }, rows), older);
     } catch (error) {
@@ -104,9 +134,9 @@ export function showKey(root, bytes, signal) {
     }
   }
 
-  /** @param {AbortSignal} signal */
-  async function read(signal) {
+  async function read() {
     const { stored: current, revision } = await readKey(key, signal);
+    writable = covers((await rights()).write, { key });
     await afterClick();
     signal.throwIfAborted();
     const changed = !drawings || current?.mod_revision !== (exists ? stored?.mod_revision : undefined);
@@ -114,23 +144,22 @@ export function showKey(root, bytes, signal) {
     exists = Boolean(current);
     stored = current ?? stored;
     if (earlier.size > 10 * length) earlier.clear();
-    if (changed) draw();
+    if (!changed) return revision;
+    looking.abort();
+    looking = new AbortController();
+    draw();
+    (exists ? readTime : lookUp)();
     return revision;
   }
 
-  function followAnew() {
-    following.abort();
-    following = new AbortController();
-    const current = AbortSignal.any([signal, following.signal]);
-    follow({ key }, current, () => read(current), (error) => fill(failure, problem(error)));
-  }
-
   body.addEventListener("done", () => {
-    followAnew(); // the watch may be pausing, and the old value would look like a lost save
     draw();
     tools.querySelector("button")?.focus();
   });
   fill(body, editors.get(key));
-  fill(root, h("h2", { class: "name" }, display(bytes)), failure, facts, tools, body, history);
-  followAnew();
+  const name = textOf(bytes) ?? display(bytes);
+  const exact = name !== spelled(bytes) && h("p", { class: "muted mono spelled" }, `With escapes: ${spelled(bytes)}`);
+  fill(root, h("h2", { class: "name" }, name), exact, failure, facts, tools, body, history);
+  follow(key, signal, read, (error) => fill(failure, cannot("read this key", error)));
+  repeat(2000, signal, readTime);
 }

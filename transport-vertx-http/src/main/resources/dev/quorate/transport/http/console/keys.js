@@ -1,10 +1,13 @@
 // The view of keys: a tree that is open along one prefix and shows one page below it, beside the chosen key.
 
-import { display, fromBase64, parse, toBase64 } from "./bytes.js";
-import { afterClick, button, fill, h, isRefusal, problem } from "./dom.js";
+import { display, fromBase64, parse, spelled, toBase64 } from "./bytes.js";
+import { afterClick, button, fill, h, isRefusal } from "./dom.js";
 import { askToDelete, editors, keysText, openEditor } from "./edit.js";
 import { showKey } from "./key.js";
-import { follow, rangeOf, readableRanges, readPage, SLASH } from "./store.js";
+import { failure as cannot } from "./parts.js";
+import { ALL_KEYS, covers, readRights } from "./rights.js";
+import { searchNames } from "./search.js";
+import { follow, rangeOf, readPage, SLASH, ZERO } from "./store.js";
 
 /** @typedef {import("./store.js").Range} Range */
 
@@ -35,7 +38,7 @@ function moveByKeyboard(tree) {
 /**
  * @param {HTMLElement} root
  * @param {AbortSignal} signal
- * @param {URLSearchParams} parameters `key` and `prefix`, both optional
+ * @param {URLSearchParams} parameters `key`, `prefix` and `part`, all optional
  */
 export function show(root, signal, parameters) {
   /** @type {Uint8Array} */
@@ -43,24 +46,34 @@ export function show(root, signal, parameters) {
   /** @type {Uint8Array} */
   let prefix = parameters.has("prefix") ? parse(parameters.get("prefix") ?? "") : folderOf(key);
   /** @type {Range | undefined} A range that the user may read, if it is not that of a prefix. */
-  let within;
+  let within = history.state?.within;
+  /** @type {string[]} The first key of each page after the first one, up to the page that is shown. */
+  let starts = history.state?.starts ?? [];
+  let part = parameters.get("part") ?? "";
+  /** @type {Promise<import("./rights.js").Rights> | undefined} Read after the first request, which may need a login. */
+  let known;
+  const rights = () => (known ??= readRights(signal));
   let listing = new AbortController();
   let showing = new AbortController();
-  const search = h("input", { type: "search", class: "mono", placeholder: "Search by prefix", "aria-label": "Prefix", spellcheck: "false" });
+  const search = h("input", { type: "search", class: "mono", placeholder: "Prefix", "aria-label": "Prefix", spellcheck: "false" });
+  const contains = h("input", { type: "search", class: "mono", placeholder: "Part of a name", "aria-label": "Part of a name", spellcheck: "false", value: part });
+  const creation = button("New key", create, { class: "primary" });
+  const offers = h("div", { class: "actions", hidden: true });
   const tree = h("div", { class: "tree", role: "navigation", "aria-label": "Keys" });
   const failure = h("div");
   const footer = h("div", { class: "actions" }, h("span", { class: "muted" }));
   const detail = h("section", { class: "card", "aria-label": "Key" });
 
-  const address = (to = prefix, chosen = key) => `#/keys?${new URLSearchParams({ prefix: display(to), key: display(chosen) })}`;
-  const remember = () => address() === location.hash || history.pushState(null, "", address());
+  const address = (to = prefix, chosen = key, text = part) =>
+    `#/keys?${new URLSearchParams({ prefix: display(to), key: display(chosen), ...(text && { part: text }) })}`;
+  const remember = (replace = address() === location.hash) => history[replace ? "replaceState" : "pushState"]({ starts, within }, "", address());
 
-  /** @param {Uint8Array} to */
-  function browse(to) {
-    prefix = to;
-    search.value = display(prefix);
-    remember();
-    list([]);
+  /** @param {Uint8Array} to @param {string} [text] a part of a name to search for @param {true} [replace] adds no step for Back */
+  function browse(to, text = "", replace) {
+    [prefix, part, starts] = [to, text, []];
+    [search.value, contains.value] = [display(prefix), part];
+    remember(replace);
+    list();
   }
 
   /** @param {Uint8Array} chosen empty for none */
@@ -70,13 +83,13 @@ export function show(root, signal, parameters) {
     showing = new AbortController();
     for (const row of tree.querySelectorAll("a")) row.ariaCurrent = row.dataset.id === `key ${toBase64(key)}` ? "true" : null;
     const editor = editors.get("");
-    if (key.length) showKey(detail, key, AbortSignal.any([signal, showing.signal]));
+    if (key.length) showKey(detail, key, rights, AbortSignal.any([signal, showing.signal]));
     else if (editor) fill(detail, h("h2", {}, "New key"), editor);
     else fill(detail, h("p", { class: "muted empty" }, "Choose a key to see its value and history. The arrow keys move through the tree."));
   }
 
   function create() {
-    if (!editors.has("")) openEditor(undefined, display(prefix));
+    if (!editors.has("")) openEditor("", prefix);
     choose(new Uint8Array());
     remember();
     const name = detail.querySelector("input");
@@ -96,7 +109,7 @@ export function show(root, signal, parameters) {
     const id = `${leaf ? "key" : "folder"} ${toBase64(target)}`;
     const link = h(
       "a",
-      { class: kind, href: leaf ? address(prefix, target) : address(target), "data-id": id, title: display(target), tabindex: -1 },
+      { class: kind, href: leaf ? address(prefix, target) : address(target, key, ""), "data-id": id, title: spelled(target), tabindex: -1 },
       h("span", {}, label),
       count !== undefined && h("small", { class: "muted" }, count.toLocaleString("en")),
     );
@@ -127,20 +140,36 @@ export function show(root, signal, parameters) {
   }
 
   /** @param {Range} range */
-  function offer(range) {
-    const start = fromBase64(range.key);
-    if (!range.range_end) return button(display(start), () => (choose(start), remember()));
-    const whole = rangeOf(start).range_end === range.range_end;
-    const end = range.range_end === "AA==" ? "the end" : display(fromBase64(range.range_end));
-    return button(whole ? `${display(start)}*` : `${display(start)} up to ${end}`, () => {
-      within = whole ? undefined : range;
-      browse(whole ? start : new Uint8Array());
-      tree.querySelector("a")?.focus();
-    });
+  const isPrefix = (range) => rangeOf(fromBase64(range.key)).range_end === range.range_end;
+
+  /** @param {Range} range @param {true} [replace] adds no step for Back */
+  function openRange(range, replace) {
+    if (!range.range_end) return (choose(fromBase64(range.key)), remember(replace));
+    within = isPrefix(range) ? undefined : range;
+    browse(within ? new Uint8Array() : fromBase64(range.key), "", replace);
   }
 
-  /** @param {string[]} starts the first key of each page after the first one, up to the page to show */
-  function list(starts) {
+  /** @param {Range} range */
+  function offer(range) {
+    const end = range.range_end === ZERO ? "the end" : display(fromBase64(range.range_end));
+    const rest = !range.range_end ? "" : isPrefix(range) ? "*" : ` up to ${end}`;
+    return button(display(fromBase64(range.key)) + rest, () => openRange(range), { class: "mono" });
+  }
+
+  /** Offers only what the user may use. Opens a permitted range in place of all keys, if the address names none. */
+  async function applyRights() {
+    const { read, write } = await rights();
+    if (signal.aborted) return;
+    creation.hidden = !write.length;
+    if (covers(read, ALL_KEYS) || !offers.hidden || !read.length) return;
+    fill(offers, h("small", { class: "muted" }, "You may read:"), read.map(offer));
+    offers.hidden = false;
+    if (parameters.has("prefix") || key.length || prefix.length) return;
+    const first = read.find((range) => range.range_end) ?? read[0];
+    openRange(first, true); // Back must not lead to the refusal
+  }
+
+  function list() {
     listing.abort();
     listing = new AbortController();
     const current = AbortSignal.any([signal, listing.signal]);
@@ -148,18 +177,46 @@ export function show(root, signal, parameters) {
     const range = { ...all, key: starts.at(-1) ?? all.key };
     /** @type {bigint | undefined} */
     let seen;
+    let drawn = "";
     drawTree(path());
     fill(failure);
     footer.firstElementChild?.replaceChildren("Loading…");
     footer.querySelector(".delete")?.remove(); // it has the range of the previous prefix
     footer.ariaBusy = "true";
     /** @param {string[]} to */
-    const turn = (to) => () => footer.ariaBusy || list(to);
+    const turn = (to) => () => {
+      if (footer.ariaBusy) return;
+      starts = to;
+      remember(true);
+      list();
+    };
+    /** @param {unknown} error */
+    function fail(error) {
+      fill(failure, cannot("list these keys", error));
+      if (!seen && !part) fill(footer, h("span", { class: "muted" }));
+      if (isRefusal(error)) applyRights();
+    }
+
+    if (part) {
+      footer.ariaBusy = null;
+      const depth = tree.childElementCount;
+      return searchNames(all, part, footer, current, (keys) => {
+        fill(failure);
+        tree.append(...keys.map((found) => row("key", found, display(found.slice(folderOf(prefix).length)) || display(found), depth)));
+        applyRights();
+      }, fail);
+    }
 
     async function read() {
       const { entries, count, next, revision } = await readPage(prefix, range, current);
+      const { write } = await rights();
+      await applyRights();
       await afterClick();
       current.throwIfAborted();
+      fill(failure);
+      const content = [count, next, entries.map((entry) => [toBase64(entry.key), entry.count, entry.modified])].join();
+      if (content === drawn) return revision; // keys elsewhere have changed
+      drawn = content;
       const above = path();
       const rows = entries.map((entry) => {
         const label = display(entry.key.slice(folderOf(prefix).length)) || display(entry.key);
@@ -169,7 +226,6 @@ export function show(root, signal, parameters) {
       });
       seen = revision;
       drawTree([...above, ...rows]);
-      fill(failure);
       footer.ariaBusy = null;
       const paged = starts.length > 0 || next !== undefined;
       fill(
@@ -177,25 +233,19 @@ export function show(root, signal, parameters) {
         h("span", { class: "muted", role: "status" }, starts.length ? `Page ${starts.length + 1}` : keysText(count), within && " in your range"),
         paged && button("Previous", turn(starts.slice(0, -1)), { disabled: !starts.length }),
         paged && button("Next", turn([...starts, next ?? ""]), { disabled: !next }),
-        count > 0n && prefix.length > 0 && button("Delete all…", () => askToDelete(all, display(prefix), signal), { class: "delete" }),
+        count > 0n && prefix.length > 0 && covers(write, all) && button("Delete all…", () => askToDelete(all, display(prefix), signal), { class: "delete" }),
       );
       return revision;
     }
 
-    follow(range, current, read, async (error) => {
-      fill(failure, problem(error));
-      if (!seen) fill(footer, h("span", { class: "muted" }));
-      if (!isRefusal(error)) return;
-      const ranges = await readableRanges(current).catch(() => []); // the refusal is on the screen already
-      if (ranges.length && !current.aborted) failure.append(h("p", {}, "You may read:"), h("div", { class: "actions mono" }, ranges.map(offer)));
-    });
+    follow(range.key, current, read, fail);
   }
 
   /** @param {Event} event */
   function submit(event) {
     event.preventDefault();
-    within = undefined;
-    browse(parse(search.value));
+    if (search.value !== display(prefix)) within = undefined;
+    browse(parse(search.value), contains.value);
   }
 
   detail.addEventListener("done", (event) => {
@@ -207,8 +257,8 @@ export function show(root, signal, parameters) {
   });
   moveByKeyboard(tree);
   search.value = display(prefix);
-  const top = h("form", { class: "actions", role: "search", onsubmit: submit }, search, button("New key", create, { class: "primary" }));
-  fill(root, h("section", { class: "card browser" }, top, h("div", { class: "rows" }, tree, failure), footer), detail);
+  const top = h("form", { class: "actions", role: "search", onsubmit: submit }, search, creation, h("div", { class: "actions" }, contains, h("button", {}, "Search")));
+  fill(root, h("section", { class: "card browser" }, top, offers, h("div", { class: "rows" }, tree, failure), footer), detail);
   choose(key);
-  list([]);
+  list();
 }

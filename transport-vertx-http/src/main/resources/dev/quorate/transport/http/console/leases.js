@@ -9,7 +9,7 @@ import { failure, hex, loading, note, number, paged, section, table } from "./pa
 /** @typedef {{TTL?: string, grantedTTL?: string, keys?: string[]}} Time */
 
 /** @param {string} id hexadecimal @param {boolean} keys @param {AbortSignal} signal @returns {Promise<Time>} */
-async function timeToLive(id, keys, signal) {
+export async function timeToLive(id, keys, signal) {
   const [, sign, digits] = /^(-?)([0-9a-f]{1,16})$/.exec(id) ?? [];
   if (!digits) throw new Error("An id has 1 to 16 hexadecimal digits.");
   return call("/v3/lease/timetolive", { ID: sign + BigInt(`0x${digits}`), keys }, signal);
@@ -20,6 +20,9 @@ const hasEnded = (time) => !time.grantedTTL;
 
 /** @param {string | undefined} count */
 const seconds = (count) => `${number(count?.startsWith("-") ? 0 : count)} s`;
+
+/** @param {Time} time */
+export const remaining = (time) => (hasEnded(time) ? "ended" : `${seconds(time.TTL)} of ${seconds(time.grantedTTL)} remain`);
 
 /** @param {string[]} ids @param {AbortSignal} signal */
 async function leaseTable(ids, signal) {
@@ -38,7 +41,7 @@ async function lease(id, signal) {
   if (hasEnded(time)) return [note("This lease has ended, or never existed.")];
   const keys = (time.keys ?? []).map((key) => atob(key)).sort(); // one character for each byte: the order of the store
   return [
-    h("p", {}, `${seconds(time.TTL)} of ${seconds(time.grantedTTL)} remain.`),
+    h("p", {}, `${remaining(time)}.`),
     paged("keys", keys, (page) => table(["Key", "Lock or election"], page.map((text) => {
       const key = fromBase64(btoa(text));
       const found = participant(key);

@@ -1,7 +1,7 @@
 // Locks and elections. Each participant has the key NAME/LEASE, with its lease id in hexadecimal digits. The key with
 // the lowest create revision holds the lock, or leads.
 import { call } from "./api.js";
-import { display, fromBase64, keyLink, parse, prefixEnd, toBase64 } from "./bytes.js";
+import { display, fromBase64, isBinary, keyLink, parse, prefixEnd, textOf, toBase64 } from "./bytes.js";
 import { h, repeat } from "./dom.js";
 import { failure, hex, loading, note, number, paged, section, table, update } from "./parts.js";
 
@@ -11,7 +11,7 @@ const SEARCH_KEYS = 500;
 const QUEUE_KEYS = 50;
 /** To sort by create revision, the server reads all keys of the queue. */
 const SORTED_KEYS_MAX = 1000;
-const VALUE_BYTES = 100;
+const VALUE_CHARACTERS = 100;
 const SLASH = 0x2f;
 
 /** @param {string} id hexadecimal */
@@ -84,12 +84,13 @@ async function queue(name, signal) {
     { ...range, revision: header.revision, sort_target: "CREATE", sort_order: "ASCEND", limit: QUEUE_KEYS }, signal);
   const rows = kvs.map((kv, place) => {
     const [key, value] = [fromBase64(kv.key), fromBase64(kv.value ?? "")];
+    const text = (!isBinary(value) && textOf(value)) || display(value);
     return [
       place === 0 ? h("strong", { class: "good" }, "holds") : `waits (${place})`,
       h("a", { href: keyLink(key) }, display(key)),
       kv.lease ? leaseLink(hex(kv.lease)) : h("span", { class: "bad" }, "none: never expires"),
       number(kv.create_revision),
-      display(value.subarray(0, VALUE_BYTES)) + (value.length > VALUE_BYTES ? "…" : ""),
+      text.slice(0, VALUE_CHARACTERS) + (text.length > VALUE_CHARACTERS ? "…" : ""),
     ];
   });
   const others = Number(count) - kvs.length;

@@ -1,5 +1,5 @@
 // Elements that the views of the cluster, the leases and the users share.
-import { h, problem } from "./dom.js";
+import { h, isRefusal, problem } from "./dom.js";
 
 /** @typedef {Node | string} Content */
 
@@ -24,8 +24,9 @@ export function table(headings, rows) {
     h("tbody", {}, ...rows.map((cells) => h("tr", {}, ...cells.map((cell) => h("td", {}, cell))))));
 }
 
-/** Returns an alert that says what failed, and why. @param {string} what @param {unknown} error */
+/** Says what failed, and why. A missing right is no fault, so it gets no alert. @param {string} what @param {unknown} error */
 export function failure(what, error) {
+  if (isRefusal(error)) return note(`Your roles do not allow you to ${what}.`);
   const alert = problem(error);
   alert.prepend(`Cannot ${what}. `);
   return alert;

@@ -1,6 +1,6 @@
 // What the view of keys reads and writes. Keys in requests and responses are Base64.
 
-import { call, stream, user } from "./api.js";
+import { call, stream } from "./api.js";
 import { fromBase64, prefixEnd, toBase64 } from "./bytes.js";
 import { isRefusal } from "./dom.js";
 
@@ -15,7 +15,15 @@ const PAGE_KEYS = 100;
 const PAGE_REQUESTS = 30;
 export const SLASH = 0x2f;
 /** A zero byte: the first key, and as the end of a range, no end. */
-const ZERO = "AA==";
+export const ZERO = "AA==";
+const POLL_MILLIS = 1000;
+/** A watch does not tell when it has sent all history. */
+const DELETED_SEARCH_MILLIS = 10_000;
+
+/** Number of transactions of this page that have ended. */
+let writes = 0;
+/** @param {object} request */
+const transact = (request) => call("/v3/kv/txn", request).finally(() => writes++);
 
 /**
  * Returns the range of the keys with a prefix.
@@ -88,7 +96,7 @@ export async function readKey(key, signal, revision = 0n) {
  * @returns {Promise<{saved: boolean, current: Stored | undefined}>}
  */
 export async function swap(key, value, expected) {
-  const response = await call("/v3/kv/txn", {
+  const response = await transact({
     compare: [{ key, target: "MOD", result: "EQUAL", mod_revision: expected?.mod_revision ?? "0" }],
     success: [{ request_put: { key, value: toBase64(value), ignore_lease: Boolean(expected) } }],
     failure: [{ request_range: { key } }],
@@ -103,56 +111,55 @@ export async function swap(key, value, expected) {
 export async function planDeletion(range) {
   const { count = 0, header } = await call("/v3/kv/range", { ...range, count_only: true });
   const compare = [{ ...range, target: "CREATE", result: "LESS", create_revision: `${BigInt(header.revision) + 1n}` }];
-  const remove = async () => Boolean((await call("/v3/kv/txn", { compare, success: [{ request_delete_range: range }] })).succeeded);
+  const remove = async () => Boolean((await transact({ compare, success: [{ request_delete_range: range }] })).succeeded);
   return { count: BigInt(count), remove };
 }
 
 /**
- * Returns the ranges that the roles of the user allow to read.
+ * Looks for deletions of a key in the history that is not compacted. Passes on the version before each, oldest first.
+ * @param {string} key
+ * @param {bigint} known a revision at which the key existed, or 0. The first deletion after it ends the search.
  * @param {AbortSignal} signal
- * @returns {Promise<Range[]>}
+ * @param {(stored: Stored) => void} onFound
  */
-export async function readableRanges(signal) {
-  const ranges = new Map();
-  for (const role of (await call("/v3/auth/user/get", { name: user() }, signal)).roles ?? []) {
-    for (const { permType, key = ZERO, range_end } of (await call("/v3/auth/role/get", { role }, signal)).perm ?? []) {
-      if (permType !== "WRITE") ranges.set(`${key} ${range_end}`, { key, range_end });
-    }
+export async function findDeleted(key, known, signal, onFound) {
+  const over = AbortSignal.any([signal, AbortSignal.timeout(DELETED_SEARCH_MILLIS)]);
+  for (let start = known + 1n; start && !over.aborted; ) {
+    const ended = new AbortController();
+    const both = AbortSignal.any([over, ended.signal]);
+    const create_request = { key, start_revision: `${start}`, filters: ["NOPUT"], prev_kv: true };
+    start = 0n;
+    await stream("/v3/watch", { create_request }, ({ events, canceled, cancel_reason, compact_revision }) => {
+      if (events?.at(-1).prev_kv) onFound(events.at(-1).prev_kv);
+      if (compact_revision) start = BigInt(compact_revision) + 1n;
+      else if (canceled) throw new Error(cancel_reason);
+      if (canceled || (known && events)) ended.abort();
+    }, both).catch((error) => both.aborted || Promise.reject(error));
   }
-  return [...ranges.values()];
 }
 
 /**
- * Reads now and after each change of a range, until the signal aborts or the read is refused. The watch ends at
- * its first event and a pause follows, so a busy range costs little. A hidden tab has no watch, because a
- * browser opens only six connections to a member.
- * @param {Range} range
+ * Reads now and whenever the revision of the store has changed, until the signal aborts or the read is refused.
+ * It polls, because a watch would keep one of the six connections that all windows of a browser have to a member.
+ * A slow read makes the pause longer, a write of this page ends it, and a hidden tab waits.
+ * @param {string} key a key that the user may read
  * @param {AbortSignal} signal
  * @param {() => Promise<bigint>} read returns the revision that it has read
  * @param {(error: unknown) => unknown} onFailure
  */
-export async function follow(range, signal, read, onFailure) {
-  while (!signal.aborted) {
-    const began = performance.now();
-    let pause = 2000;
+export async function follow(key, signal, read, onFailure) {
+  for (let seen = 0n; !signal.aborted; ) {
+    const [began, written] = [performance.now(), writes];
     try {
-      const revision = await read();
-      pause = Math.min(5000, Math.max(400, 3 * (performance.now() - began)));
-      const over = new AbortController();
-      const both = AbortSignal.any([signal, over.signal]);
-      const ended = new Promise((resolve) => both.addEventListener("abort", resolve));
-      document.addEventListener("visibilitychange", () => over.abort(), { signal: both });
-      if (!document.hidden) {
-        const create_request = { ...range, start_revision: `${revision + 1n}`, fragment: true };
-        // If the watch fails, the next read tells why.
-        await stream("/v3/watch", { create_request }, (m) => (m.events || m.canceled) && over.abort(), both).catch(() => undefined);
-        over.abort();
-      }
-      if (!both.aborted) await ended;
+      if (!seen || seen !== BigInt((await call("/v3/kv/range", { key, count_only: true }, signal)).header.revision)) seen = await read();
     } catch (error) {
+      seen = 0n;
       if (!signal.aborted) onFailure(error);
       if (isRefusal(error)) return;
     }
-    await new Promise((resolve) => setTimeout(resolve, began + pause - performance.now()));
+    const next = began + Math.min(5 * POLL_MILLIS, Math.max(POLL_MILLIS, 3 * (performance.now() - began)));
+    while (!signal.aborted && written === writes && (document.hidden || performance.now() < next)) {
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    }
   }
 }
