@@ -39,6 +39,7 @@
     <module>ctl</module>
     <module>addons/discovery</module>
     <module>addons/proxy</module>
+    <module>addons/shaded-client</module>
     <module>addons/shaded</module>
     <module>addons/junit</module>
     <module>addons/spring-boot-starter</module>
@@ -147,6 +148,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-junit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>
@@ -189,6 +191,8 @@
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
+    <!-- In a build that ends before the phase package, storage-h2 does not yet contain its copy. -->
+    <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -214,6 +218,11 @@
           </executions>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin>
+          <!-- The copied dependencies are optional, so that no dependent gets them, in this build too. -->
+          <artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+          <configuration><createDependencyReducedPom>false</createDependencyReducedPom></configuration>
+        </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
           <configuration>
@@ -339,6 +348,7 @@
               <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
               <!-- Test dependencies of all modules. JUnit is declared by its aggregate artifact. -->
               <ignoredUnusedDeclaredDependencies>
+                <dependency>com.h2database:h2-mvstore</dependency>
                 <dependency>org.assertj:assertj-core</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
                 <dependency>io.netty:netty-tcnative-boringssl-static</dependency> <!-- a native library -->

@@ -56,11 +56,7 @@
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
@@ -69,6 +65,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-rocksdb</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><scope>provided</scope></dependency>

@@ -3,9 +3,9 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
-  <artifactId>quorate-client</artifactId>
-  <name>Quorate client</name>
-  <description>The services of a remote cluster of Quorate or etcd.</description>
+  <artifactId>quorate-client-core</artifactId>
+  <name>Quorate client-core</name>
+  <description>The services of a remote cluster of Quorate or etcd, without a transport. Applications use quorate-client.</description>
 
   <properties>
     <module.name>dev.quorate.client</module.name>
@@ -16,21 +16,10 @@
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
-    <!-- The exclusions are empty jars, and annotations that nothing reads at run time. -->
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId>
-      <exclusions>
-        <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
-        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>runtime</scope>
-      <exclusions>
-        <exclusion><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId></exclusion>
-        <exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion>
-        <exclusion><groupId>com.google.android</groupId><artifactId>annotations</artifactId></exclusion>
-        <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId></exclusion>
-        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <!-- For GrpcChannel. The command line has a channel of its own, and quorate-client a private copy of these. -->
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

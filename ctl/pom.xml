@@ -18,11 +18,7 @@
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>

@@ -20,11 +20,7 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>
@@ -34,6 +30,8 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><scope>runtime</scope></dependency>
+    <!-- For the SBOM and the licenses. The distribution has only the copy in storage-h2. -->
+    <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-rocksdb</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>runtime</scope></dependency>

@@ -16,13 +16,9 @@
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
-    <!-- The transport of a member, instead of a second copy of Netty. -->
+    <!-- The transport of the client. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -18,11 +18,7 @@
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
-      </exclusions>
-    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

@@ -42,12 +42,11 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
             <id>relocate</id><goals><goal>shade</goal></goals>
             <configuration>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
                   <include>dev.quorate:quorate-transport-grpc</include>
@@ -128,6 +127,10 @@
       <dependencies>
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <!-- For ClientCertificatesIT. Excludes the native libraries for other systems -->
+        <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>test</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>test</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
       </dependencies>
       <build>
         <plugins>
@@ -138,7 +141,6 @@
               <useModulePath>false</useModulePath>
               <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
               <properties><configurationParameters>${test.limits}</configurationParameters></properties>
-              <systemPropertyVariables><shaded.jar>${project.build.directory}/${project.build.finalName}.jar</shaded.jar></systemPropertyVariables>
             </configuration>
             <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
           </plugin>

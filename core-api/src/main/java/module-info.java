@@ -25,6 +25,7 @@ module dev.quorate.api {
             dev.quorate.proxy,
             dev.quorate.raft,
             dev.quorate.server,
+            dev.quorate.shaded.client,
             dev.quorate.storage.bbolt,
             dev.quorate.storage.h2,
             dev.quorate.storage.rocksdb,
@@ -45,6 +46,7 @@ module dev.quorate.api {
             dev.quorate.ctl,
             dev.quorate.proxy,
             dev.quorate.server,
+            dev.quorate.shaded.client,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,
             dev.quorate.wire;
@@ -57,6 +59,7 @@ module dev.quorate.api {
             dev.quorate.raft.spi,
             dev.quorate.security,
             dev.quorate.server,
+            dev.quorate.shaded.client,
             dev.quorate.storage.bbolt,
             dev.quorate.storage.h2,
             dev.quorate.storage.rocksdb,

@@ -14,10 +14,12 @@ module dev.quorate.library {
             dev.quorate.client,
             dev.quorate.ctl,
             dev.quorate.discovery,
-            dev.quorate.server;
+            dev.quorate.server,
+            dev.quorate.shaded.client;
     exports dev.quorate.spi to
             dev.quorate.client,
-            dev.quorate.server;
+            dev.quorate.server,
+            dev.quorate.shaded.client;
 
     uses dev.quorate.spi.StoreProvider;
 }

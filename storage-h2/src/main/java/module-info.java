@@ -3,7 +3,9 @@
 module dev.quorate.storage.h2 {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
-    requires com.h2database.mvstore;
+    requires java.management; // for MVStore
+    requires java.sql; // for MVStore
+    requires static com.h2database.mvstore; // the jar contains a relocated copy
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 

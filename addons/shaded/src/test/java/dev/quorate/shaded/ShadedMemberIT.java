@@ -65,12 +65,13 @@ class ShadedMemberIT {
         assertThat(adapters).hasSize(6).allMatch(name -> name.startsWith("dev.quorate.shaded."));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"dev.quorate.shaded", "dev.quorate.shaded.client"})
     @EnabledOnOs(
             value = OS.LINUX,
             architectures = {"amd64", "aarch64"})
-    void loadsItsOwnNativeLibrary() throws ReflectiveOperationException {
-        Class<?> epoll = Class.forName("dev.quorate.shaded.io.netty.channel.epoll.Epoll");
+    void loadsItsOwnNativeLibrary(String prefix) throws ReflectiveOperationException {
+        Class<?> epoll = Class.forName(prefix + ".io.netty.channel.epoll.Epoll");
 
         assertThat(epoll.getMethod("unavailabilityCause").invoke(null)).isNull();
     }

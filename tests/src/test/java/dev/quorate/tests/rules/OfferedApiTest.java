@@ -38,6 +38,7 @@ class OfferedApiTest {
     private static final List<Class<?>> PUBLIC = new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                     .withImportOption(location -> !location.contains("-tests.jar")
+                            && !location.contains("/quorate/shaded/")
                             && !location.matches(Pattern.compile(".*/wire/(\\w+pb|peer)/.*")))
                     .importPackages("dev.quorate")
                     .stream()

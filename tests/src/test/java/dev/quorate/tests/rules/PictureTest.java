@@ -20,12 +20,17 @@ class PictureTest {
     private static final List<String> NOT_DRAWN = List.of("bom", "checks", "tests", "bench");
 
     private final Map<String, Path> folders = new HashMap<>();
+    private final Map<String, String> modulesOfArtifacts = new HashMap<>();
     private final Map<String, Integer> rows = new HashMap<>();
     private final List<String[]> put = new ArrayList<>();
 
     PictureTest() throws IOException {
         for (String folder : matches("<module>([^<]+)", TOP.resolve("pom.xml"))) {
-            folders.put(folder.substring(folder.lastIndexOf('/') + 1), TOP.resolve(folder));
+            String module = folder.substring(folder.lastIndexOf('/') + 1);
+            folders.put(module, TOP.resolve(folder));
+            Path pom = TOP.resolve(folder).resolve("pom.xml");
+            modulesOfArtifacts.put(
+                    matches("(?m)^  <artifactId>quorate-([^<]+)", pom).get(0), module);
         }
         NOT_DRAWN.forEach(folders::remove);
         int row = 0;
@@ -56,7 +61,7 @@ class PictureTest {
         String dependency = "<dependency><groupId>dev.quorate</groupId><artifactId>quorate-([\\w-]+)<(?!.*>test<)";
         for (Map.Entry<String, Path> module : folders.entrySet()) {
             for (String used : matches(dependency, module.getValue().resolve("pom.xml"))) {
-                assertThat(rows.get(used))
+                assertThat(rows.get(modulesOfArtifacts.get(used)))
                         .as("row of %s, which %s uses", used, module.getKey())
                         .isGreaterThanOrEqualTo(rows.get(module.getKey()));
             }

@@ -73,7 +73,7 @@ public final class CertificateSpec {
         return this;
     }
 
-    /** Sets the type of the key, such as {@code RSA}. */
+    /** Sets the type of the key, such as {@code RSA}, {@code P-384} or {@code Ed25519}. */
     public CertificateSpec keyType(String type) {
         keyType = type;
         return this;

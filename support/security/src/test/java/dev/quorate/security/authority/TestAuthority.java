@@ -143,8 +143,13 @@ public final class TestAuthority {
 
     private static KeyPair newKeys(String type) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(type);
-            generator.initialize(type.equals("RSA") ? RSA_BITS : 256);
+            boolean curve = type.startsWith("P-");
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(curve ? "EC" : type);
+            if (curve) {
+                generator.initialize(Integer.parseInt(type.substring(2)));
+            } else if (!type.equals("Ed25519")) {
+                generator.initialize(type.equals("RSA") ? RSA_BITS : 256);
+            }
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
