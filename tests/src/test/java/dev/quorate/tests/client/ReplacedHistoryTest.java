@@ -6,15 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Change;
 import dev.quorate.CompactedException;
+import dev.quorate.Entry;
+import dev.quorate.Hold;
 import dev.quorate.Quorate;
+import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.View;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -113,5 +123,68 @@ class ReplacedHistoryTest {
         restored.put("c/b", "1");
         restore(0);
         assertThat(calls.take()).extracting(Change::key).containsExactly("c/b");
+    }
+
+    /** Gives the second member the lease of a key of the first, so that renewals succeed, and returns the key. */
+    private KeyValue keepLease(String prefix) {
+        RangeRequest all = RangeRequest.of(KeyRange.prefix(Bytes.utf8(prefix)));
+        KeyValue key = Results.get(store.services().kv().range(all)).kvs().get(0);
+        Results.get(restored.services().leases().grant(new LeaseGrantRequest(600, key.lease())));
+        return key;
+    }
+
+    private void keep(KeyValue key) {
+        Results.get(restored.services()
+                .kv()
+                .put(PutRequest.of(key.key(), key.value()).withLease(key.lease())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void aHoldIsLostAndARegistrationReturnsIfOnlyTheirLeasesSurvive(int writes) throws Exception {
+        Hold hold = store.lock("c/lock");
+        store.register("c/service", "up");
+        keepLease("c/lock");
+        keepLease("c/service");
+        restored.watch("c/service", calls::add);
+
+        restore(writes);
+        soon(hold.lost().toCompletableFuture());
+        assertThat(calls.take()).extracting(Change::text).containsExactly("up");
+        assertThat(List.of(log.next().getMessage(), log.next().getMessage()))
+                .anyMatch(message -> message.startsWith("the lock \"c/lock\" has lost its key"))
+                .anyMatch(message -> message.startsWith("the registration of \"c/service\" has lost its key"));
+    }
+
+    @Test
+    void aHoldContinuesAndARegistrationRestoresItsValueIfTheirKeysSurvive() throws Exception {
+        Hold hold = store.lock("c/lock");
+        Registration registration = store.registration("c/service", "starting");
+        keep(keepLease("c/lock"));
+        keep(keepLease("c/service"));
+        registration.set("ready");
+        restored.watch("c/service", calls::add);
+
+        restore(0);
+        assertThat(calls.take()).extracting(Change::text).containsExactly("ready");
+        assertThat(hold.isHeld()).isTrue();
+        restored.deletePrefix("c/lock");
+        soon(hold.lost().toCompletableFuture());
+    }
+
+    @Test
+    void aWaiterGetsTheLockThatIsFreeInTheNewHistory() throws Exception {
+        Quorate direct = first.client();
+        direct.lock("c/lock");
+        direct.watch("c/lock/", calls::add);
+        FutureTask<Hold> waiter = new FutureTask<>(() -> store.lock("c/lock"));
+        new Thread(waiter, "waiter").start();
+        String key = calls.take().get(0).key();
+        restored.put("other", "");
+        keep(keepLease(key));
+
+        restore(20);
+        Hold hold = waiter.get(30, TimeUnit.SECONDS);
+        assertThat(restored.list("c/lock/").map(Entry::revision)).containsExactly(hold.token());
     }
 }
