@@ -80,7 +80,7 @@ final class DefaultView implements View {
         }
         try {
             if (!listening.completesInTime(copy.await(revision))) {
-                throw Listening.timeout();
+                throw listening.timeout();
             }
         } catch (QuorateException e) {
             listening.requireNotFailed(); // the copy reports the listener's failure as a close

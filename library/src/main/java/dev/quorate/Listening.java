@@ -2,7 +2,6 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
@@ -113,8 +112,8 @@ final class Listening implements Subscription, Tracked {
         }
     }
 
-    static QuorateException timeout() {
-        return Context.failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), false);
+    QuorateException timeout() {
+        return context.timeout(false);
     }
 
     /** Passes events to the listener, together or with one call for each revision. Completes when it has returned. */

@@ -58,7 +58,7 @@ public interface Quorate extends AutoCloseable {
      * {@code config-file}. In the path and the parameters, {@code %} starts an escape such as {@code %3F}; every other
      * character stands for itself, also a space and {@code +}. Unless the parameters configure auto-compaction, these
      * stores compact their history by themselves. They retain the latest 50,000 revisions, unless these take more than
-     * 64 MiB or an eighth of the free quota.
+     * 64 MiB or an eighth of the free quota, and the revisions of open {@linkplain #list(String) lists}.
      */
     static QuorateBuilder builder(String url) {
         return new QuorateBuilder(Providers.opener(Arguments.present(url, "URL")));
@@ -80,7 +80,9 @@ public interface Quorate extends AutoCloseable {
     /**
      * Returns the entries whose keys start with a prefix, in the order of the keys, as they were during this call. The
      * stream reads them in pages while it is consumed, and need not be closed. If the store compacts that revision
-     * before the last page is read, the stream throws {@link CompactedException}; it never mixes revisions.
+     * before the last page is read, the stream throws {@link CompactedException}; it never mixes revisions. The
+     * automatic compaction of {@code mem:} and {@code file:} waits for the stream until it has not been read for a
+     * minute, or until the writes since its start have taken half of the free quota.
      *
      * @param prefix empty for all keys
      */
@@ -187,7 +189,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Delivers each change of the keys with a prefix once and in order. It returns when the watcher exists, so every
      * later write is seen. The watch resumes after any outage and never skips a change: if the store has compacted one
-     * that is still to be delivered, {@link Subscription#ended} fails with {@link CompactedException}.
+     * that is still to be delivered, or was restored to an earlier state, {@link Subscription#ended} fails with
+     * {@link CompactedException}.
      *
      * @param fromRevision first revision to deliver; 0 for the changes from now on
      * @param listener called once for each revision with all its changes, one call at a time, on the
@@ -212,14 +215,14 @@ public interface Quorate extends AutoCloseable {
     }
 
     /**
-     * Lists the keys with a prefix, and then keeps a local copy of them current. After a compaction the view lists
-     * again and delivers the difference, so it may omit intermediate values. The time limit applies to each page of the
-     * first list.
+     * Lists the keys with a prefix, and then keeps a local copy of them current. After a compaction or a restore the
+     * view lists again and delivers the difference, so it may omit intermediate values. The time limit applies to each
+     * page of the first list.
      *
      * @param listener called with the changes that have led to the present {@linkplain View#snapshot snapshot}, which
-     *     may be those of several revisions. The keys of the first list are the first call, which may begin before this
-     *     method returns. The view does not advance during a call. Otherwise the rules of a {@linkplain #watch(String,
-     *     long, Consumer) watch} apply
+     *     may be those of several revisions. The keys of the first list are the first call, which begins when a method
+     *     of the view is called, or 100 ms after this method has returned. The view does not advance during a call.
+     *     Otherwise the rules of a {@linkplain #watch(String, long, Consumer) watch} apply
      */
     default View view(String prefix, Consumer<List<Change>> listener) {
         return view(Arguments.utf8(prefix, "prefix"), listener);
@@ -227,6 +230,16 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #view(String, Consumer)}, for bytes. */
     View view(Bytes prefix, Consumer<List<Change>> listener);
+
+    /** Like {@link #view(String, Consumer)}, but the listener also gets the snapshot and the previous values. */
+    default View follow(String prefix, Consumer<View.Update> listener) {
+        return follow(Arguments.utf8(prefix, "prefix"), listener);
+    }
+
+    /** Like {@link #follow(String, Consumer)}, for bytes. */
+    default View follow(Bytes prefix, Consumer<View.Update> listener) {
+        return Following.open(this, prefix, listener);
+    }
 
     /**
      * Waits for a lock, in the order of arrival and through any outage. A waiter that loses its lease or its key enters

@@ -16,6 +16,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.RequestOp;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -177,6 +178,31 @@ abstract class WatchCases extends QuorateCases {
                 assertThat(assigned.get()).isTrue();
             }
         }
+    }
+
+    @Test
+    void aFollowerGetsTheSnapshotAndThePreviousValues() throws Exception {
+        store.put(key("a"), "1");
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        Instant before = Instant.ofEpochSecond(1_600_000_000);
+        View view = store.follow(prefix, update -> {
+            gate.join(); // so that later changes of one key may share a call
+            Change last = update.changes().get(update.changes().size() - 1);
+            assertThat(update.snapshot().get(last.key()).isEmpty()).isEqualTo(last.deleted());
+            update.changes()
+                    .forEach(change ->
+                            seen.add(update.previous(change).map(Entry::text).orElse("none") + " to " + change.text()));
+        });
+        store.put(key("a"), "2");
+        store.put(key("a"), "3");
+        store.delete(key("a"));
+        store.put(key("a"), "4");
+        gate.complete(true);
+        for (String expected : List.of("none to 1", "1 to 2", "2 to 3", "3 to ", "none to 4")) {
+            assertThat(seen.take()).isEqualTo(expected);
+        }
+        assertThat(view.lastContact()).isAfter(before);
     }
 
     @Test
