@@ -2,20 +2,25 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.recipe.PageSizes;
+import dev.quorate.spi.Store;
 import java.util.List;
 import java.util.Spliterators;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** The entries of a range at one revision. Reads the first page at once, and each other one when it is needed. */
 final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final Context context;
+    private final Store.Retention retention;
     private final long revision;
     private KeyRange rest;
     private long limit = PageSizes.FIRST_KEYS;
@@ -23,15 +28,23 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private int next;
     private boolean more;
 
-    PagedEntries(Context context, KeyRange range) {
+    private PagedEntries(Context context, KeyRange range, Store.Retention retention) {
         super(Long.MAX_VALUE, ORDERED | DISTINCT | NONNULL | IMMUTABLE);
         this.context = context;
         rest = range;
+        this.retention = retention;
         revision = read(0);
+    }
+
+    static Stream<Entry> stream(Context context, KeyRange range) {
+        Store.Retention retention = context.client().store.retentions().get();
+        return StreamSupport.stream(new PagedEntries(context, range, retention), false)
+                .onClose(retention::release);
     }
 
     @Override
     public boolean tryAdvance(Consumer<? super Entry> action) {
+        retention.renew(revision);
         if (next == page.size() && more) {
             context.requireOpen();
             read(revision);
@@ -47,13 +60,25 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private long read(long at) {
         RangeRequest request =
                 RangeRequest.builder(rest).limit(limit).revision(at).build();
-        RangeResponse response = context.read(() -> context.services().kv().range(request));
+        RangeResponse response;
+        try {
+            response = context.read(() -> context.services().kv().range(request));
+        } catch (QuorateException e) {
+            retention.release();
+            if (e instanceof CompactedException || e.is(EtcdError.FUTURE_REV)) {
+                throw new CompactedException("the store has discarded revision " + at
+                        + " before the end of its list; list again, and call toList() before slow work or many writes");
+            }
+            throw e;
+        }
         page = List.copyOf(response.kvs());
         next = 0;
         more = response.more() && !page.isEmpty();
         if (more) {
             rest = new KeyRange(page.get(page.size() - 1).key().concat(ZERO), rest.end());
             limit = PageSizes.after(page);
+        } else {
+            retention.release();
         }
         return response.header().revision();
     }

@@ -12,9 +12,25 @@ import org.apiguardian.api.API;
  * @param remote whether the services repeat calls and keep the time limit themselves
  * @param closer releases the store, and returns when that is done
  * @param outage returns why there is no connection; empty if there is one
+ * @param retentions asks the store's own compaction to wait for a list that is about to begin
  */
 @API(status = API.Status.INTERNAL)
-public record Store(Services services, boolean remote, Runnable closer, Supplier<String> outage) {
+public record Store(
+        Services services, boolean remote, Runnable closer, Supplier<String> outage, Supplier<Retention> retentions) {
+    /** Keeps the revision of one list, within limits of time and size. Thread-safe. */
+    public interface Retention {
+        /** Notes that the list is still being read, at a revision. */
+        default void renew(long revision) {}
+
+        /** Lets the compaction go on. Further calls do nothing. */
+        default void release() {}
+    }
+
+    /** Creates a store whose compaction waits for no list. */
+    public Store(Services services, boolean remote, Runnable closer, Supplier<String> outage) {
+        this(services, remote, closer, outage, () -> new Retention() {});
+    }
+
     /** Returns a store inside this program. */
     public static Store embedded(Services services, Runnable closer) {
         return new Store(services, false, closer, () -> "");

@@ -10,8 +10,11 @@ import dev.quorate.api.model.StatusResponse;
 import dev.quorate.log.Logs;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.server.runtime.RetriedWork;
+import dev.quorate.spi.Store;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * free quota, at most 64 MiB. Then all generations before it are compacted. Writes of this program are counted as they
  * start, and wait if they fill a generation before the previous compaction is done. Writes of other clients are noticed
  * four times per second. Thread-safe.
+ *
+ * <p>An open list keeps its revision until it has not been read for a minute, or until the generations since its start
+ * would take more than half of the quota that was free.
  */
 final class HistoryLimit {
     static final long GENERATION_REVISIONS = 50_000;
@@ -32,6 +38,7 @@ final class HistoryLimit {
     private static final long GENERATION_BYTES_MIN = 64 << 10;
     private static final long INHERITED_REVISIONS = 1000;
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long IDLE_LIST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final RetriedWork compactions = new RetriedWork(Logs.of(HistoryLimit.class), "compact the history");
     private final Kv kv;
@@ -40,12 +47,16 @@ final class HistoryLimit {
 
     // Guarded by this.
     private final Queue<Write<?>> waiting = new ArrayDeque<>();
+    private final Set<OpenList> lists = new HashSet<>();
+    private long lastRevision; // of the latest check
     private long generationStart = -1; // a revision; negative before the first check
     private long generationBytes = GENERATION_BYTES_MIN;
     private long writtenBytes; // in this generation, by this program
     private long grownBytes; // in this generation, by all clients
     private long lastSize;
-    private long target; // revision that is still to be compacted; 0 for none
+    private long target; // revision that is to be compacted, as far as the lists allow
+    private long requested; // revision of the latest compaction
+    private long compacted; // the same, once it is done
     private boolean checking; // until the compaction that a check starts is done
     private boolean failing; // a compaction needs a leader, and so do writes: they need not wait for it
     private boolean releasing;
@@ -77,6 +88,13 @@ final class HistoryLimit {
             }
         }
         release();
+    }
+
+    /** Keeps the present revision for a list. */
+    synchronized Store.Retention retain() {
+        OpenList list = new OpenList(lastRevision, scheduler.nanos());
+        lists.add(list);
+        return list;
     }
 
     /** Starts a write as soon as the history has room for it. Writes that wait keep their order. */
@@ -141,7 +159,7 @@ final class HistoryLimit {
             synchronized (this) {
                 checking = false;
                 failing = failed;
-                target = failing ? target : 0;
+                compacted = failing ? compacted : requested;
             }
             if (failure == null || !is(failure, EtcdError.STOPPED)) {
                 compactions.report(failed ? failure : null);
@@ -170,6 +188,7 @@ final class HistoryLimit {
         long size = status.dbSizeInUseBytes();
         long free = status.dbSizeQuotaBytes() <= 0 ? Long.MAX_VALUE : status.dbSizeQuotaBytes() - size;
         generationBytes = Math.max(GENERATION_BYTES_MIN, Math.min(free / 8, GENERATION_BYTES_MAX));
+        lastRevision = revision;
         if (generationStart < 0) {
             // A program that restarts often never fills a generation.
             target = revision - (size < generationBytes ? GENERATION_REVISIONS : INHERITED_REVISIONS);
@@ -185,8 +204,48 @@ final class HistoryLimit {
             generationStart = revision;
             writtenBytes = 0;
             grownBytes = 0;
+            lists.forEach(list -> list.retainedBytes += bytes);
+            lists.removeIf(list -> list.retainedBytes + bytes > free);
         }
-        return target;
+        long now = scheduler.nanos();
+        lists.removeIf(list -> list.isAbandoned(now));
+        long allowed = lists.stream().mapToLong(list -> list.revision).reduce(target, Math::min);
+        requested = Math.max(compacted, allowed);
+        return requested > compacted ? requested : 0;
+    }
+
+    /** The reader sets only the volatile fields, so that an entry costs neither a lock nor a read of the clock. */
+    private final class OpenList implements Store.Retention {
+        volatile long revision;
+        private volatile boolean read; // since the last check
+        private long readNanos;
+        long retainedBytes;
+
+        OpenList(long revision, long now) {
+            this.revision = revision;
+            readNanos = now;
+        }
+
+        @Override
+        public void renew(long listed) {
+            if (!read) {
+                revision = listed;
+                read = true;
+            }
+        }
+
+        boolean isAbandoned(long now) {
+            readNanos = read ? now : readNanos;
+            read = false;
+            return now - readNanos >= IDLE_LIST_NANOS;
+        }
+
+        @Override
+        public void release() {
+            synchronized (HistoryLimit.this) {
+                lists.remove(this);
+            }
+        }
     }
 
     /** A write that waits. */

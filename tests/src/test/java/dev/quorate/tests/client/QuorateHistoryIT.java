@@ -3,7 +3,10 @@ package dev.quorate.tests.client;
 
 import static dev.quorate.tests.client.Results.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.CompactedException;
+import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
@@ -59,6 +62,39 @@ class QuorateHistoryIT {
             overwrite(store, 3000, 10_000, 1000);
             overwrite(store, 20, 1_000_000, 4);
             assertThat(retains(store, 2)).isFalse();
+        }
+    }
+
+    private static void fill(Quorate store, int count, String value) {
+        for (int i = 0; i < count; i++) {
+            store.put("users/" + i, value);
+        }
+    }
+
+    @Test
+    void keepsTheRevisionOfAListWhoseReaderWrites() {
+        try (Quorate store = Quorate.open(SMALL)) {
+            fill(store, 140, "x".repeat(8000));
+            store.list("users/").forEach(entry -> {
+                overwrite(store, entry.key().equals("users/0") ? 140 : 0, 8000, 1);
+                assertThat(entry.text()).hasSize(8000);
+            });
+            overwrite(store, 1, 1, 1);
+            Conditions.await("a compaction", () -> !retains(store, 2));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "h2", "rocksdb", "bbolt"})
+    void anAbandonedListDoesNotFillTheQuota(String engine) {
+        String file = "file:" + folder + "?storage=" + engine + "&quota-backend-bytes=" + (16 << 20);
+        try (Quorate store = Quorate.open(engine.isEmpty() ? SMALL : file)) {
+            fill(store, 40, "");
+            Stream<Entry> abandoned = store.list("users/");
+            overwrite(store, 2000, 10_000, 64);
+            assertThatThrownBy(abandoned::toList)
+                    .isInstanceOf(CompactedException.class)
+                    .hasMessageContaining("toList()");
         }
     }
 

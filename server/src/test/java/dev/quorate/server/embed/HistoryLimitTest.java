@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.embed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.DowngradeInfo;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.StatusResponse;
+import dev.quorate.recipe.Scheduler;
+import dev.quorate.spi.Store;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The documented rules of retention, in virtual time. */
+class HistoryLimitTest implements Scheduler {
+    private static final long MIB = 1 << 20;
+
+    private long revision = 1;
+    private long compacted;
+    private long sizeBytes;
+    private long quotaBytes = 2048 * MIB;
+    private long nanos;
+    private final HistoryLimit limit =
+            new HistoryLimit(fake(Kv.class, this::compact), fake(Maintenance.class, none -> status()), this);
+
+    private static <T> T fake(Class<T> port, Function<Object[], Object> answer) {
+        return port.cast(Proxy.newProxyInstance(
+                port.getClassLoader(),
+                new Class<?>[] {port},
+                (proxy, method, arguments) -> CompletableFuture.completedFuture(answer.apply(arguments))));
+    }
+
+    private Object compact(Object[] arguments) {
+        compacted = ((CompactionRequest) arguments[0]).revision();
+        return compacted;
+    }
+
+    private StatusResponse status() {
+        ResponseHeader header = ResponseHeader.ofRevision(revision);
+        DowngradeInfo none = new DowngradeInfo(false, "");
+        return new StatusResponse(header, "", sizeBytes, sizeBytes, quotaBytes, 1, 1, 1, 1, List.of(), false, "", none);
+    }
+
+    @Override
+    public long nanos() {
+        return nanos;
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delayNanos) {
+        return new CompletableFuture<>(); // each test starts the checks itself
+    }
+
+    /** Adds to the history, and returns the compacted revision after the next check. */
+    private long write(long revisions, long bytes) {
+        revision += revisions;
+        sizeBytes += bytes;
+        limit.start();
+        return compacted;
+    }
+
+    private long pass(long seconds) {
+        nanos += TimeUnit.SECONDS.toNanos(seconds);
+        return write(0, 0);
+    }
+
+    /** Opens a list at revision 11, and then fills three generations. */
+    private Store.Retention openList() {
+        write(0, 0);
+        write(10, 0);
+        Store.Retention list = limit.retain();
+        write(49_990, 0);
+        write(50_000, 0);
+        assertThat(write(50_000, 0)).isEqualTo(11);
+        return list;
+    }
+
+    @Test
+    void keepsTheLastFullGenerationOfRevisions() {
+        write(0, 0);
+        assertThat(write(50_000, 0)).isEqualTo(1);
+        assertThat(write(49_999, 0)).isEqualTo(1);
+        assertThat(write(1, 0)).isEqualTo(50_001);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2048, 64", "90, 10"})
+    void endsAGenerationAtAnEighthOfTheFreeQuotaOrAtItsLargestSize(long quotaMib, long generationMib) {
+        quotaBytes = quotaMib * MIB;
+        write(0, 0);
+        assertThat(write(10, generationMib * MIB - 9)).isZero();
+        assertThat(write(10, 9)).isEqualTo(1);
+    }
+
+    @Test
+    void keepsNoGenerationThatIsLargeForTheQuota() {
+        quotaBytes = 4 * MIB;
+        write(0, 0);
+        assertThat(write(1, MIB)).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"63, 50000", "64, 1000"})
+    void keepsFewerRevisionsOfALargeStoreAtItsStart(long sizeMib, long kept) {
+        assertThat(write(100_000, sizeMib * MIB)).isEqualTo(revision - kept);
+    }
+
+    @Test
+    void catchesUpWhenAListHasEnded() {
+        openList().release();
+        assertThat(pass(0)).isEqualTo(100_001);
+    }
+
+    @Test
+    void waitsForAListUntilItIsNotReadForAMinute() {
+        Store.Retention list = openList();
+        for (int i = 0; i < 10; i++) {
+            list.renew(11);
+            assertThat(pass(59)).isEqualTo(11);
+        }
+        assertThat(pass(59)).isEqualTo(11);
+        assertThat(pass(1)).isEqualTo(100_001);
+    }
+
+    @Test
+    void givesAListAtMostHalfOfTheFreeQuota() {
+        Store.Retention list = openList();
+        while (write(1, 16 * MIB) == 11 && sizeBytes < quotaBytes) {
+            list.renew(11);
+        }
+        assertThat(sizeBytes).isBetween(quotaBytes * 45 / 100, quotaBytes / 2);
+    }
+}
