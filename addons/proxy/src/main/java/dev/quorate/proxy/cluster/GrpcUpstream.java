@@ -74,9 +74,9 @@ public final class GrpcUpstream implements Upstream {
     }
 
     @Override
-    public Runnable watch(Caller caller, WatchCreateRequest request, Responses responses) {
+    public Handle watch(Caller caller, WatchCreateRequest request, Responses responses) {
         RemoteWatch watch = new RemoteWatch(members, caller.token(), watchMemory, request, responses);
         watch.open();
-        return watch::cancel;
+        return watch;
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.model.WatchProgressRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.client.RemoteServices;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@link UpstreamWatchMemory} has no room for it, the watcher continues later on a new call. It asks for fragments,
  * since etcd sends up to 1,000 revisions at once, and passes on the complete revisions of each. Thread-safe.
  */
-final class RemoteWatch implements UpstreamWatchMemory.Stream {
+final class RemoteWatch implements UpstreamWatchMemory.Stream, Upstream.Handle {
     private final RemoteServices members;
     private final CallOptions options;
     private final UpstreamWatchMemory watchMemory;
@@ -75,8 +76,21 @@ final class RemoteWatch implements UpstreamWatchMemory.Stream {
         });
     }
 
+    @Override
+    public void requestProgress() {
+        Attempt attempt;
+        synchronized (this) {
+            attempt = current;
+        }
+        if (attempt != null) {
+            attempt.call.thenAccept(
+                    call -> call.send(WatchMethods.WATCH.request().encode(new WatchProgressRequest())));
+        }
+    }
+
     /** Ends the watcher; no response follows. */
-    void cancel() {
+    @Override
+    public void run() {
         Attempt last;
         synchronized (this) {
             ended = true;

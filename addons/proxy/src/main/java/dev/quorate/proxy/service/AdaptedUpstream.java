@@ -51,7 +51,7 @@ record AdaptedUpstream(Upstream members, Namespace namespace, boolean ordered, A
     }
 
     @Override
-    public Runnable watch(Caller caller, WatchCreateRequest request, Responses responses) {
+    public Handle watch(Caller caller, WatchCreateRequest request, Responses responses) {
         if (!hasNamespace()) {
             return members.watch(caller, request, responses);
         }

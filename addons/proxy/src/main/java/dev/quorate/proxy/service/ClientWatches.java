@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.proxy.service;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
@@ -18,6 +19,7 @@ import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.text.FailureText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,6 +65,7 @@ final class ClientWatches implements WatchStream {
     private CompletableFuture<?> lastCreation = CompletableFuture.completedFuture(null);
     private boolean closed;
     private boolean resumeScheduled;
+    private @Nullable Progress progressRequest;
 
     /** Whether it has received events after a watcher was created. Such streams get memory first. */
     private boolean live;
@@ -214,25 +217,36 @@ final class ClientWatches implements WatchStream {
         return watcher;
     }
 
-    /** Does nothing, as in etcd: clients of a proxy get progress notifications, but cannot request them. */
+    /** Requests that come before the answer share a further one. */
     @Override
-    public void requestProgress() {}
-
-    private void offer(WatchResponse response) {
-        offer(response, null);
-    }
-
-    private void offer(WatchResponse response, @Nullable WatchBatch batch) {
+    public void requestProgress() {
+        Progress fresh = new Progress();
+        CompletableFuture<?> creation;
         synchronized (this) {
-            if (closed) {
+            if (progressRequest != null) {
+                progressRequest.repeated = true;
+                return;
+            } else if (queueBytes > QUEUE_BYTES_MAX) {
                 return;
             }
+            progressRequest = fresh;
+            creation = lastCreation;
+        }
+        creation.thenRun(fresh::start);
+    }
+
+    private void offer(WatchResponse response) {
+        enqueue(response, null);
+        onAvailable.run();
+    }
+
+    private synchronized void enqueue(WatchResponse response, @Nullable WatchBatch batch) {
+        if (!closed) {
             queue.add(new Queued(response, batch));
             queueBytes += WatchMessages.sizeMax(response);
             watchMemory.take(
                     RESPONSE_BYTES + (batch != null && batch.holders().getAndIncrement() == 0 ? batch.bytes() : 0));
         }
-        onAvailable.run();
     }
 
     private synchronized WatchResponse removeFirst() {
@@ -323,6 +337,96 @@ final class ClientWatches implements WatchStream {
         }
     }
 
+    /**
+     * A progress request. It reads the revision of the store, and is answered when each watcher has all events up to
+     * that. A member would not answer for a shared watcher that starts after the last write. Guarded by the stream.
+     */
+    private final class Progress {
+        private final List<Watcher> asked = new ArrayList<>();
+        private final Set<Watcher> behind = new LinkedHashSet<>();
+        private ResponseHeader header = ResponseHeader.ofRevision(0);
+        private long revision;
+        private boolean repeated;
+
+        void start() {
+            synchronized (ClientWatches.this) {
+                asked.addAll(watchers.values());
+            }
+            Watcher furthest = asked.stream()
+                    .max(Comparator.comparingLong(Watcher::nextRevision))
+                    .orElse(null);
+            if (furthest == null) {
+                end();
+                return;
+            }
+            long next = furthest.nextRevision;
+            Bytes key = furthest.target.range().key();
+            RangeRequest read = RangeRequest.builder(KeyRange.single(key.isEmpty() ? KeyRange.FROM_KEY : key))
+                    .countOnly(true)
+                    .build();
+            kv.range(read).whenComplete((response, failure) -> {
+                synchronized (ClientWatches.this) {
+                    // A stream outlives its token. Without a read, any later revision has to do.
+                    header = failure == null ? response.header() : furthest.lastHeader;
+                    revision = failure == null ? header.revision() : next;
+                    if (revision < next - 1) {
+                        asked.clear(); // a watcher starts in the future, or the store was restored
+                    }
+                    behind.addAll(asked);
+                }
+                askMembers();
+            });
+        }
+
+        /** Repeats itself, because a member drops the request while its watcher catches up. */
+        private void askMembers() {
+            List<Watcher> waiting;
+            synchronized (ClientWatches.this) {
+                behind.removeIf(watcher -> !watcher.open || watcher.nextRevision > revision);
+                waiting = List.copyOf(behind);
+            }
+            if (waiting.isEmpty()) {
+                end();
+            } else {
+                waiting.forEach(watcher -> shared.requestProgress(watcher.target, watcher));
+                timer.schedule(this::askMembers, RETRY_MILLIS);
+            }
+        }
+
+        /** Returns whether a watcher was the last one to reach the revision. */
+        boolean reachedBy(Watcher watcher) {
+            return watcher.nextRevision > revision && behind.remove(watcher) && behind.isEmpty();
+        }
+
+        void end() {
+            synchronized (ClientWatches.this) {
+                if (!equals(progressRequest)) {
+                    return;
+                }
+                progressRequest = null;
+                asked.removeIf(watcher -> !watcher.equals(watchers.get(watcher.id)));
+                long common =
+                        asked.stream().mapToLong(Watcher::nextRevision).min().orElse(0) - 1;
+                if (!asked.isEmpty()
+                        && asked.size() == watchers.size()
+                        && asked.stream().allMatch(watcher -> watcher.lastHeader.revision() <= common)) {
+                    report(NO_WATCHER, common);
+                } else { // a client would resume a watcher that is ahead from the revision for all, and repeat events
+                    asked.forEach(watcher -> report(watcher.id, watcher.nextRevision - 1));
+                }
+            }
+            onAvailable.run();
+            if (repeated) {
+                timer.schedule(ClientWatches.this::requestProgress, 0); // the caller may hold the lock of a group
+            }
+        }
+
+        private void report(long id, long reached) {
+            ResponseHeader at = new ResponseHeader(header.clusterId(), header.memberId(), reached, header.raftTerm());
+            enqueue(new WatchResponse(at, id, false, false, 0, "", false, Events.EMPTY), null);
+        }
+    }
+
     private final class Watcher implements Receiver {
         private final long id;
         private final WatchTarget target;
@@ -370,6 +474,18 @@ final class ClientWatches implements WatchStream {
 
         @Override
         public boolean receive(WatchBatch batch) {
+            boolean receives = take(batch);
+            Progress answered;
+            synchronized (ClientWatches.this) {
+                answered = progressRequest != null && progressRequest.reachedBy(this) ? progressRequest : null;
+            }
+            if (answered != null) {
+                answered.end();
+            }
+            return receives;
+        }
+
+        private boolean take(WatchBatch batch) {
             if (reservedBytes > 0) {
                 reserve(0);
             }
@@ -383,6 +499,7 @@ final class ClientWatches implements WatchStream {
             Events events = batch.eventsFrom(nextRevision);
             if (events.isEmpty()
                     && (!progress
+                            || response.watchId() == NO_WATCHER // requested, maybe by another client
                             || batch.next() < nextRevision
                             || !response.events().isEmpty())) {
                 nextRevision = Math.max(nextRevision, batch.next());
@@ -396,10 +513,11 @@ final class ClientWatches implements WatchStream {
                     pause(this, batch.bytes());
                     return false;
                 }
+                nextRevision = Math.max(nextRevision, batch.next()); // with the events, or progress could overtake them
+                lastHeader = response.header();
+                enqueue(addressed(response, events), batch);
             }
-            nextRevision = Math.max(nextRevision, batch.next());
-            lastHeader = response.header();
-            offer(addressed(response, events), batch);
+            onAvailable.run();
             return true;
         }
 

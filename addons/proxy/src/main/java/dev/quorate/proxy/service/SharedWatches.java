@@ -36,6 +36,14 @@ final class SharedWatches {
         });
     }
 
+    /** Has a receiver learn of the revisions that had no events for it. The member may drop the request. */
+    void requestProgress(WatchTarget target, Receiver receiver) {
+        WatchGroup group = groups.get(target);
+        if (group != null) {
+            group.requestProgress(receiver);
+        }
+    }
+
     /** Stops passing events to a receiver, which must have been closed before. */
     void leave(WatchTarget target, Receiver receiver) {
         groups.computeIfPresent(target, (key, group) -> {

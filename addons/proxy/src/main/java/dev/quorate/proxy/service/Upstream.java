@@ -29,9 +29,15 @@ public interface Upstream {
      * member loses its leader.
      *
      * @param responses receives the responses in order, one at a time
-     * @return cancels the watcher; no response follows
+     * @return cancels the watcher when it is run; no response follows
      */
-    Runnable watch(Caller caller, WatchCreateRequest request, Responses responses);
+    Handle watch(Caller caller, WatchCreateRequest request, Responses responses);
+
+    /** A watcher at a member. */
+    interface Handle extends Runnable {
+        /** Requests a response with watcher id -1 and the revision of the member, which may drop the request. */
+        void requestProgress();
+    }
 
     /** Receives the responses to a watcher. Methods must not block. */
     interface Responses {

@@ -10,6 +10,7 @@ import dev.quorate.api.text.FailureText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receivers with the same target. They share one watcher at a member, a {@link Feed}. A receiver that needs older
@@ -61,6 +62,15 @@ final class WatchGroup {
         }
     }
 
+    /** Asks the member how far the feed of a receiver has come. */
+    synchronized void requestProgress(Receiver receiver) {
+        for (Feed feed : List.copyOf(feeds)) {
+            if (feed.handle != null && feed.receivers.contains(receiver)) {
+                feed.handle.requestProgress();
+            }
+        }
+    }
+
     synchronized boolean isEmpty() {
         return feeds.isEmpty();
     }
@@ -77,7 +87,7 @@ final class WatchGroup {
         private boolean live;
         private int failures;
         private boolean closed;
-        private Runnable cancel = () -> {};
+        private Upstream.@Nullable Handle handle;
 
         Feed(long nextRevision, boolean live) {
             this.live = live;
@@ -87,7 +97,7 @@ final class WatchGroup {
         void connect() {
             synchronized (WatchGroup.this) {
                 if (!closed) {
-                    cancel = upstream.watch(target.caller(), target.from(nextRevision), this);
+                    handle = upstream.watch(target.caller(), target.from(nextRevision), this);
                 }
             }
         }
@@ -129,7 +139,9 @@ final class WatchGroup {
             if (receivers.isEmpty() && !closed) {
                 closed = true;
                 feeds.remove(this);
-                cancel.run();
+                if (handle != null) {
+                    handle.run();
+                }
             }
         }
 

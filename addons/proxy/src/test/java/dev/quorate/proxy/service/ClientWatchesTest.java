@@ -188,6 +188,79 @@ class ClientWatchesTest {
         assertThat(memory.share(MemoryBudget.Use.CONNECTIONS).usedBytes()).isZero();
     }
 
+    /** Returns watcher and revision of each response. */
+    private static List<String> responses(ClientWatches client) {
+        List<String> all = new ArrayList<>();
+        for (WatchResponse next = client.poll(); next != null; next = client.poll()) {
+            all.add(next.watchId()
+                    + (next.events().isEmpty() ? " at " : " event ")
+                    + next.header().revision());
+        }
+        return all;
+    }
+
+    private ClientWatches watchingTwoPrefixes() {
+        ClientWatches client = watching(REQUEST);
+        client.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("b"))));
+        assertThat(next(client).created()).isTrue();
+        return client;
+    }
+
+    @Test
+    void answersAProgressRequestAtOnceIfNothingHasChanged() {
+        ClientWatches client = watching(REQUEST);
+        client.requestProgress();
+        assertThat(responses(client)).containsExactly("-1 at 10");
+        assertThat(member.watches.get(0).progressRequests).isZero();
+    }
+
+    @Test
+    void answersAProgressRequestAfterTheEventsOfAllWatchers() {
+        ClientWatches client = watchingTwoPrefixes();
+        ClientWatches other = watching(new WatchCreateRequest(REQUEST.range(), 0, true, List.of(), false, 0, false));
+        member.revision = 20;
+        client.requestProgress();
+        member.watches.get(0).answerProgressRequest(20);
+        assertThat(responses(client)).isEmpty();
+
+        member.watches.get(1).put(15);
+        timer.runNext(); // the member has dropped the request
+        assertThat(member.watches).extracting(watch -> watch.progressRequests).containsExactly(1, 2);
+        member.watches.get(1).answerProgressRequest(21);
+        assertThat(responses(client)).containsExactly("1 event 15", "-1 at 20");
+        assertThat(responses(other)).isEmpty();
+    }
+
+    @Test
+    void reportsTheProgressOfEachWatcherIfOneIsAheadOfAnother() {
+        ClientWatches client = watchingTwoPrefixes();
+        member.revision = 20;
+        client.requestProgress();
+        member.watches.get(0).put(25);
+        member.watches.get(1).answerProgressRequest(20);
+        assertThat(responses(client)).containsExactly("0 event 25", "0 at 25", "1 at 20");
+    }
+
+    @Test
+    void reportsNoProgressThatTheStoreHasNotReached() {
+        ClientWatches future = watching(REQUEST.from(50));
+        ClientWatches restored = watching(REQUEST);
+        member.revision = 5;
+        future.requestProgress();
+        restored.requestProgress();
+        assertThat(responses(future)).isEmpty();
+        assertThat(responses(restored)).isEmpty();
+    }
+
+    @Test
+    void answersAProgressRequestAfterTheTokenOfTheStreamHasExpired() {
+        ClientWatches client = watching(REQUEST);
+        member.readFailure = EtcdError.INVALID_AUTH_TOKEN.exception();
+        client.requestProgress();
+        member.watches.get(0).answerProgressRequest(20);
+        assertThat(responses(client)).containsExactly("-1 at 20");
+    }
+
     @Test
     void passesProgressOnlyToWatchersThatWantIt() {
         ClientWatches silent = watching(REQUEST);

@@ -197,13 +197,23 @@ final class DelayedUpstream implements Timer, AutoCloseable {
             return response;
         }
 
-        private Runnable watch(WatchCreateRequest request, Upstream.Responses responses) {
+        private Upstream.Handle watch(WatchCreateRequest request, Upstream.Responses responses) {
             AtomicBoolean canceled = new AtomicBoolean();
             int first = (int) history.stream()
                     .filter(each -> each.header().revision() < request.startRevision())
                     .count();
             schedule(() -> deliver(first, responses, canceled), delay());
-            return () -> canceled.set(true);
+            return new Upstream.Handle() {
+                @Override
+                public void run() {
+                    canceled.set(true);
+                }
+
+                @Override
+                public void requestProgress() {
+                    throw new UnsupportedOperationException();
+                }
+            };
         }
 
         private void deliver(int first, Upstream.Responses responses, AtomicBoolean canceled) {

@@ -25,14 +25,25 @@ import org.jspecify.annotations.Nullable;
 /** Member whose revision and watch responses the test controls. Serves only reads and watches. */
 final class FakeUpstream implements Upstream {
     /** A watcher at the member. */
-    static final class Watch {
+    static final class Watch implements Handle {
         final WatchCreateRequest request;
         final Responses responses;
         boolean canceled;
+        int progressRequests;
 
         Watch(WatchCreateRequest request, Responses responses) {
             this.request = request;
             this.responses = responses;
+        }
+
+        @Override
+        public void run() {
+            canceled = true;
+        }
+
+        @Override
+        public void requestProgress() {
+            progressRequests++;
         }
 
         /** Reports a put at a revision. */
@@ -48,6 +59,11 @@ final class FakeUpstream implements Upstream {
 
         void progress(long revision) {
             respond(revision, false, Events.EMPTY);
+        }
+
+        void answerProgressRequest(long revision) {
+            responses.onResponse(new WatchResponse(
+                    ResponseHeader.ofRevision(revision), -1, false, false, 0, "", false, Events.EMPTY));
         }
 
         void created(long revision) {
@@ -87,10 +103,10 @@ final class FakeUpstream implements Upstream {
     }
 
     @Override
-    public Runnable watch(Caller caller, WatchCreateRequest request, Responses responses) {
+    public Handle watch(Caller caller, WatchCreateRequest request, Responses responses) {
         Watch watch = new Watch(request, responses);
         watches.add(watch);
-        return () -> watch.canceled = true;
+        return watch;
     }
 
     @Override
