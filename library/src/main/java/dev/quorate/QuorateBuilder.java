@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509KeyManager;
@@ -28,7 +29,8 @@ public final class QuorateBuilder {
 
     private final Function<StoreOptions, Store> opener;
     private String user = "";
-    private String password = "";
+    private Supplier<String> password = () -> "";
+    private Duration followInterval = Duration.ZERO;
     private @Nullable X509KeyManager keys;
     private @Nullable X509TrustManager trust;
     private @Nullable Path certificateFile;
@@ -45,10 +47,32 @@ public final class QuorateBuilder {
 
     /** Logs in to a remote cluster as a user, and again whenever the token has expired. */
     public QuorateBuilder user(String name, String password) {
-        Arguments.notEmpty(Arguments.utf8(name, "user name"), "user name");
         Arguments.notEmpty(Arguments.utf8(password, "password"), "password");
+        return user(name, () -> password);
+    }
+
+    /**
+     * Logs in with a password that is renewed while the program runs.
+     *
+     * @param password called for each login, on a thread of the client, and may block. While it throws, calls keep
+     *     trying until their time limit
+     */
+    public QuorateBuilder user(String name, Supplier<String> password) {
+        Arguments.notEmpty(Arguments.utf8(name, "user name"), "user name");
+        this.password = Arguments.present(password, "password");
         user = name;
-        this.password = password;
+        return this;
+    }
+
+    /**
+     * Also uses the members that a remote cluster lists, so that the client still connects after those of the URL have
+     * been replaced. The endpoints of the URL stay. A member is added only once it has answered at the URL that it
+     * advertises.
+     *
+     * @param interval how often the list is read
+     */
+    public QuorateBuilder followMembers(Duration interval) {
+        followInterval = Arguments.positive(interval, "interval");
         return this;
     }
 
@@ -69,7 +93,10 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /** Presents the certificate of a PEM or DER file, with the unencrypted key of a PEM file. */
+    /**
+     * Presents the certificate of a PEM or DER file, with the unencrypted key of a PEM file. Both are read for each new
+     * connection, so they may be replaced, and must stay while the store is open.
+     */
     public QuorateBuilder identity(Path certificate, Path key) {
         certificateFile = Arguments.present(certificate, "certificate file");
         keyFile = Arguments.present(key, "key file");
@@ -136,8 +163,8 @@ public final class QuorateBuilder {
     public Quorate open() {
         Scheduler scheduler = Scheduler.create();
         StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
-        Store store =
-                opener.apply(new StoreOptions(user, password, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
+        Store store = opener.apply(new StoreOptions(
+                user, password, followInterval, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
         return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.recipe.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.apiguardian.api.API;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Options of a client that concern its store.
  *
  * @param user user to log in as; empty for none
+ * @param password gives the password for each login; may block
+ * @param followInterval how often the members are added to the endpoints; zero for never
  * @param tls certificates
  * @param timeLimit limit of a call
  * @param scheduler clock and timer of the client
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public record StoreOptions(
         String user,
-        String password,
+        Supplier<String> password,
+        Duration followInterval,
         Tls tls,
         Duration timeLimit,
         Scheduler scheduler,
@@ -36,6 +40,8 @@ public record StoreOptions(
         if (!user.isEmpty()) {
             throw new IllegalArgumentException(
                     "a user has no effect on an embedded store, where the program has all permissions");
+        } else if (!followInterval.isZero()) {
+            throw new IllegalArgumentException("following the members has no effect on an embedded store");
         } else if (tls.isSet()) {
             throw new IllegalArgumentException("TLS options have no effect on an embedded store;"
                     + " its ports are configured by parameters such as cert-file");

@@ -13,11 +13,14 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.apiguardian.api.API;
@@ -54,7 +57,12 @@ public final class GrpcChannel implements Channel {
      * @throws IllegalArgumentException if the endpoint is malformed
      */
     public GrpcChannel(String endpoint, GrpcSettings settings) {
-        this(endpoint, settings, (target, tls) -> defaultBuilder(target, tls, settings));
+        this(endpoint, () -> settings);
+    }
+
+    /** Like {@link #GrpcChannel(String, GrpcSettings)}, but asks for the keys and the trust before each connection. */
+    public GrpcChannel(String endpoint, Supplier<GrpcSettings> settings) {
+        this(endpoint, settings.get(), (target, tls) -> defaultBuilder(target, tls, settings.get()));
     }
 
     /** Creates a channel on a transport of the caller. */
@@ -78,6 +86,14 @@ public final class GrpcChannel implements Channel {
         String port = address.replaceFirst("^(\\[[\\w:.%]+]|[\\w.-]+):([0-9]{1,5})$", "$2");
         if (port.equals(address) || Integer.parseInt(port) == 0 || Integer.parseInt(port) > 0xFFFF) {
             throw new IllegalArgumentException("endpoint " + endpoint + " is not of the form [http[s]://]host:port");
+        }
+        if (!address.startsWith("[")) {
+            try {
+                var unused = new URI("//" + address).parseServerAuthority(); // as the resolver of grpc-java does
+            } catch (URISyntaxException e) {
+                throw new IllegalArgumentException("the host of endpoint " + endpoint + " is no valid DNS name, which"
+                        + " may not have an underscore, for example; use an alias or the IP address");
+            }
         }
         return "dns:///" + address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
     }
@@ -190,7 +206,7 @@ public final class GrpcChannel implements Channel {
                 }
             }
             return builder.build();
-        } catch (RuntimeException e) { // no transport is on the class path, or it cannot serve the endpoint
+        } catch (RuntimeException e) { // the keys are unusable, or no transport can serve the endpoint
             throw new EtcdException(StatusCode.UNAVAILABLE, FailureText.of(e));
         }
     }

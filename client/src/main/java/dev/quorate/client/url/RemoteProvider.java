@@ -12,6 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.TrustManager;
 import org.apiguardian.api.API;
 
 /** Creates the client of a list of endpoints. */
@@ -33,9 +37,11 @@ public final class RemoteProvider implements StoreProvider {
             throw new IllegalArgumentException("TLS options have no effect on http://; use https://");
         }
         GrpcSettings usual = GrpcSettings.DEFAULTS;
-        GrpcSettings grpc = new GrpcSettings(
-                ClientKeys.of(options.tls()),
-                tls ? List.of(ServerTrust.of(options.tls())) : List.of(),
+        ClientKeys keys = new ClientKeys(options.tls());
+        List<TrustManager> trust = tls ? List.of(ServerTrust.of(options.tls())) : List.of();
+        Supplier<GrpcSettings> grpc = () -> new GrpcSettings(
+                keys.read(),
+                trust,
                 usual.connectTimeout(),
                 usual.pings(),
                 Integer.MAX_VALUE, // the server decides, as an embedded one does
@@ -43,11 +49,24 @@ public final class RemoteProvider implements StoreProvider {
         System.Logger log = System.getLogger(RemoteServices.class.getName());
         RemoteSettings settings = RemoteSettings.defaults()
                 .withTimeLimit(options.timeLimit())
-                .withUser(options.user(), options.password())
+                .withCredentials(new RemoteSettings.Credentials(options.user(), "", "", () -> password(options)))
                 .withWarnings(warning -> log.log(System.Logger.Level.WARNING, warning))
                 .withScheduler(options.scheduler());
         RemoteServices services = RemoteServices.create(endpoints, each -> new GrpcChannel(each, grpc), settings);
+        if (!options.followInterval().isZero()) {
+            services.addMembers(options.followInterval());
+        }
         return new Store(services, true, services::close, services::outage);
+    }
+
+    /** Asks the code of the user, which may block, on a thread of its own. */
+    private static CompletableFuture<String> password(StoreOptions options) {
+        return CompletableFuture.supplyAsync(options.password(), task -> {
+                    Thread thread = new Thread(task, "quorate-password");
+                    thread.setDaemon(true);
+                    thread.start();
+                })
+                .orTimeout(options.timeLimit().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static List<String> endpoints(String url) {

@@ -45,6 +45,14 @@ class GrpcConnectionTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new GrpcChannel(endpoint, GrpcSettings.DEFAULTS));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http://app_store:1", "a..b:1", "-a:1", "a.1b:1"})
+    void refusesAHostThatTheTransportCannotResolve(String endpoint) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new GrpcChannel(endpoint, GrpcSettings.DEFAULTS))
+                .withMessageContainingAll(endpoint, "underscore", "alias");
+    }
+
     @Test
     void namesTheCauseOfEachFailedAttempt() throws IOException {
         try (Socket bound = new Socket()) {

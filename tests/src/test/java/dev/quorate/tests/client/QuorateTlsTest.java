@@ -5,6 +5,7 @@ import static dev.quorate.tests.client.Results.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
@@ -12,6 +13,7 @@ import dev.quorate.QuorateException;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthUserAddRequest;
+import dev.quorate.api.model.AuthUserChangePasswordRequest;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
@@ -21,11 +23,13 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -113,6 +117,28 @@ class QuorateTlsTest {
         }
     }
 
+    @Test
+    void readsItsIdentityForEachConnectionAndNamesAPairThatIsHalfReplaced() throws IOException {
+        CertificateSpec spec = CertificateSpec.named("client").keyType("EC");
+        TestCertificate own = TestAuthority.create(folder, "former").issue("own", spec);
+        TestCertificate renewed = authority.issue("renewed", spec);
+        CertificateSpec server = CertificateSpec.named("server").names("localhost");
+        try (EmbeddedMember member = serve(server, Map.of("trusted-ca-file", authorities.toString()));
+                Quorate store = client(member)
+                        .trust(authorities)
+                        .identity(own.cert(), own.key())
+                        .timeLimit(Duration.ofMillis(300))
+                        .open()) {
+            Files.writeString(own.cert(), Files.readString(renewed.cert()).substring(0, 100));
+            awaitRefusal(store, "cannot read the certificate of " + own.cert());
+            Files.copy(renewed.cert(), own.cert(), StandardCopyOption.REPLACE_EXISTING);
+            awaitRefusal(store, own.key() + ": it does not belong to the certificate");
+
+            Files.copy(renewed.key(), own.key(), StandardCopyOption.REPLACE_EXISTING);
+            Conditions.await("a read", () -> catchThrowable(() -> store.get("key")) == null);
+        }
+    }
+
     private static Path inDer(Path pem) throws IOException {
         try (PEMParser in = new PEMParser(Files.newBufferedReader(pem))) {
             return Files.write(Path.of(pem + ".der"), in.readPemObject().getContent());
@@ -137,17 +163,21 @@ class QuorateTlsTest {
         }
     }
 
-    /** A slow handshake may end after the time limit, so the reason may be missing at first. */
     private static void assertRefused(QuorateBuilder builder, String reason) {
         try (Quorate store = builder.timeLimit(Duration.ofMillis(300)).open()) {
-            Conditions.await("a refusal with: " + reason, () -> {
-                QuorateException failure = assertThatExceptionOfType(QuorateException.class)
-                        .isThrownBy(() -> store.put("key", "value"))
-                        .isExactlyInstanceOf(QuorateException.class)
-                        .actual();
-                return failure.toString().contains(reason);
-            });
+            awaitRefusal(store, reason);
         }
+    }
+
+    /** A slow handshake may end after the time limit, so the reason may be missing at first. */
+    private static void awaitRefusal(Quorate store, String reason) {
+        Conditions.await("a refusal with: " + reason, () -> {
+            QuorateException failure = assertThatExceptionOfType(QuorateException.class)
+                    .isThrownBy(() -> store.put("key", "value"))
+                    .isExactlyInstanceOf(QuorateException.class)
+                    .actual();
+            return failure.toString().contains(reason);
+        });
     }
 
     @Test
@@ -173,6 +203,32 @@ class QuorateTlsTest {
                         .matches(failure -> failure.is(EtcdError.AUTH_FAILED))
                         .withMessageNotContaining("mistaken");
             }
+        }
+    }
+
+    @Test
+    void asksForThePasswordAtEachLogin() {
+        AtomicReference<CompletableFuture<String>> vault =
+                new AtomicReference<>(CompletableFuture.failedFuture(new IOException("the vault is sealed")));
+        try (EmbeddedMember member =
+                        serve(CertificateSpec.named("server").names("localhost"), Map.of("bcrypt-cost", "4"));
+                Quorate store = client(member)
+                        .trust(authorities)
+                        .user("root", () -> vault.get().join())
+                        .timeLimit(Duration.ofSeconds(1))
+                        .open()) {
+            Auth auth = member.auth();
+            get(auth.userAdd(AuthUserAddRequest.of("root", "first")));
+            get(auth.roleAdd("root"));
+            get(auth.userGrantRole("root", "root"));
+            get(auth.enable());
+            awaitRefusal(store, "cannot get the password: the vault is sealed");
+
+            vault.set(CompletableFuture.completedFuture("first"));
+            Conditions.await("a read", () -> catchThrowable(() -> store.get("key")) == null);
+            get(auth.userChangePassword(AuthUserChangePasswordRequest.of("root", "second"))); // ends the token
+            vault.set(CompletableFuture.completedFuture("second"));
+            Conditions.await("a read", () -> catchThrowable(() -> store.get("key")) == null);
         }
     }
 

@@ -59,6 +59,9 @@ class QuorateUrlTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(Quorate.builder("mem:").user("root", "secret")::open)
                 .withMessageContaining("a user has no effect");
+        assertThatIllegalArgumentException()
+                .isThrownBy(Quorate.builder("mem:").followMembers(Duration.ofMinutes(1))::open)
+                .withMessageContaining("following the members has no effect");
         for (String url : new String[] {"mem:", "http://localhost:1"}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(Quorate.builder(url).trust(folder)::open)
