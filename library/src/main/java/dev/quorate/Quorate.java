@@ -295,6 +295,35 @@ public interface Quorate extends AutoCloseable {
     Subscription lead(Bytes name, Bytes value, LeaderTask task);
 
     /**
+     * Returns the key and the value of the leader of an election, if it has one. A leader that has died is named until
+     * its key expires, so use the result to reach the leader, and {@link Hold#guard} to exclude others.
+     */
+    default Optional<Entry> leader(String name) {
+        return leader(Arguments.utf8(name, "name"));
+    }
+
+    /** Like {@link #leader(String)}, for bytes. */
+    default Optional<Entry> leader(Bytes name) {
+        throw lacks("leader");
+    }
+
+    /**
+     * Follows the {@linkplain #leader(String) leader} of an election through any outage, compaction or restore.
+     *
+     * @param listener called with the present leader, or with empty if there is none, and then whenever that or its
+     *     value changes. It may miss a short term. Otherwise the rules of a {@linkplain #watch(String, long, Consumer)
+     *     watch} apply
+     */
+    default Subscription followLeader(String name, Consumer<Optional<Entry>> listener) {
+        return followLeader(Arguments.utf8(name, "name"), listener);
+    }
+
+    /** Like {@link #followLeader(String, Consumer)}, for bytes. */
+    default Subscription followLeader(Bytes name, Consumer<Optional<Entry>> listener) {
+        throw lacks("followLeader");
+    }
+
+    /**
      * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the
      * key; if the process dies, it goes after the {@linkplain QuorateBuilder#ttl TTL}. If the key expires in an outage
      * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end. The client does

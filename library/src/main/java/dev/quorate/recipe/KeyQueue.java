@@ -22,6 +22,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd v3.7.1, {@code client/v3/concurrency/key.go}.
  */
-final class KeyQueue {
+@API(status = API.Status.INTERNAL)
+public final class KeyQueue {
     private static final long ANONYMOUS_LEASE_TTL_SECONDS = 60;
 
     private final Kv kv;
@@ -69,7 +71,7 @@ final class KeyQueue {
     }
 
     /** Returns the request for the key of the first participant. */
-    static RangeRequest first(Bytes name) {
+    public static RangeRequest first(Bytes name) {
         return RangeRequest.builder(KeyRange.prefix(prefix(name)))
                 .sort(SortTarget.CREATE, SortOrder.ASCEND)
                 .limit(1)

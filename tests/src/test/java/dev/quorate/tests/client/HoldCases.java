@@ -221,6 +221,54 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
+    void readsAndFollowsTheLeader() throws Exception {
+        Quorate inner = store.namespace(prefix);
+        BlockingQueue<Optional<Entry>> leaders = new LinkedBlockingQueue<>();
+        Subscription following = inner.followLeader("m", leaders::add);
+        assertThat(leaders.take()).isEmpty();
+        assertThat(inner.leader("m")).isEmpty();
+
+        Subscription first = client.lead(name, "a", this::leadUntilInterrupted);
+        assertThat(leaders.take()).isEqualTo(inner.leader("m")).map(Entry::text).hasValue("a");
+        Subscription second = client.lead(name, "b", this::leadUntilInterrupted);
+        awaitQueue(2);
+        assertThat(store.leader(name).map(Entry::keyBytes)).hasValue(keyOf(terms.take()));
+        first.close();
+        assertThat(leaders.take().map(Entry::text)).hasValue("b");
+
+        BlockingQueue<Optional<Entry>> later = new LinkedBlockingQueue<>();
+        store.followLeader(name, later::add);
+        assertThat(later.take().map(Entry::text)).hasValue("b");
+        second.close();
+        assertThat(leaders.take()).isEmpty();
+        assertThat(later.take()).isEmpty();
+        following.close();
+        get(following.ended().toCompletableFuture());
+    }
+
+    @Test
+    void anOrdinaryKeyOrALongerNameIsNoLeader() throws Exception {
+        Hold longer = client.lock(name + "/inner");
+        assertThat(store.leader(name)).isEmpty();
+        longer.close();
+        store.put(name + "/1", "ordinary");
+        assertThat(store.leader(name)).isEmpty();
+    }
+
+    @Test
+    void aWaiterNamesAKeyThatNeverExpires() throws Exception {
+        try (LibraryLog log = new LibraryLog(name + "/order")) {
+            store.put(name + "/order", "ordinary");
+            Future<Hold> waiter = inBackground(() -> client.lock(name));
+            assertThat(log.next().getMessage())
+                    .startsWith("the lock \"" + name + "\" waits for the key")
+                    .contains("no lease");
+            store.delete(name + "/order");
+            waiter.get().close();
+        }
+    }
+
+    @Test
     void closingKeepsTheLeadershipUntilTheTaskHasReturned() throws Exception {
         AtomicBoolean heldAtTheEnd = new AtomicBoolean();
         Subscription first = client.lead(name, "a", hold -> {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -170,6 +171,24 @@ class ReplacedHistoryTest {
         assertThat(hold.isHeld()).isTrue();
         restored.deletePrefix("c/lock");
         soon(hold.lost().toCompletableFuture());
+    }
+
+    @Test
+    void aFollowerNamesTheLeaderOfTheNewHistory() throws Exception {
+        BlockingQueue<String> leaders = new LinkedBlockingQueue<>();
+        BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+        for (EmbeddedMember member : List.of(first, second)) {
+            member.client().lead("c/election", member.equals(first) ? "lost" : "new", hold -> {
+                terms.add(hold);
+                new CountDownLatch(1).await();
+            });
+            terms.take();
+        }
+        store.followLeader(
+                "c/election", leader -> leaders.add(leader.map(Entry::text).orElse("none")));
+        assertThat(leaders.take()).isEqualTo("lost");
+        restore(20);
+        assertThat(leaders.take()).isEqualTo("new");
     }
 
     @Test
