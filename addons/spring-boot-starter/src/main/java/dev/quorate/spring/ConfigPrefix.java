@@ -64,10 +64,9 @@ final class ConfigPrefix {
             var unusedValue = store.get(prefix); // unlike a view, it says why it cannot connect
             View opened = store.view(prefix, changes -> changed.run());
             var unused = opened.ended().whenComplete((closed, failure) -> {
-                end = failure == null
-                        ? "the store is closed"
-                        : String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure)
-                                .getMessage());
+                Throwable cause = failure == null ? null : failure.getCause();
+                end = Objects.requireNonNullElse(
+                        cause == null ? "the store is closed" : cause.getMessage(), "its view has ended");
                 changed.run();
             });
             view = opened;

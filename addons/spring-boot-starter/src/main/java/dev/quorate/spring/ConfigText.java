@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,12 +62,13 @@ final class ConfigText {
                     .filter(document -> applies(document, environment))
                     .toList();
         } catch (IOException | RuntimeException | StackOverflowError e) { // the last for an alias that contains itself
-            String position = POSITION.matcher(String.valueOf(e.getMessage()))
+            String message = Objects.requireNonNullElse(e.getMessage(), "");
+            String position = POSITION.matcher(message)
                     .results()
                     .reduce((context, problem) -> problem)
                     .map(problem -> " at " + problem.group(1))
                     .orElse("");
-            boolean tabs = String.valueOf(e.getMessage()).contains("(TAB)");
+            boolean tabs = message.contains("(TAB)");
             throw new IllegalArgumentException("is not a valid " + (yaml ? "YAML" : "properties") + " document"
                     + position + (tabs ? "; write spaces in place of the tab" : ""));
         }

@@ -49,6 +49,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -59,7 +60,7 @@ class ConfigImportTest {
     private final BlockingQueue<Set<String>> events = new LinkedBlockingQueue<>();
     private final List<AutoCloseable> open = new ArrayList<>();
     private final SpringApplication application = new SpringApplication(Plain.class);
-    private ConfigurableApplicationContext context;
+    private ConfigurableApplicationContext context = new GenericApplicationContext(); // until the start
     private Path folder;
 
     @ImportAutoConfiguration(QuorateAutoConfiguration.class)
