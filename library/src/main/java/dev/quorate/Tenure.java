@@ -22,7 +22,8 @@ final class Tenure implements Tracked {
         this.context = context;
         log = new WorkLog(
                 context.scheduler(),
-                () -> kind + " " + WorkLog.quote(context.storedKey(name).toUtf8()));
+                () -> kind + " " + WorkLog.quote(context.storedKey(name).toUtf8()),
+                context.client().store.outage());
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),

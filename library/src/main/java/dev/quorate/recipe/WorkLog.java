@@ -22,6 +22,7 @@ public final class WorkLog {
 
     private final Scheduler scheduler;
     private final @Nullable Supplier<String> work;
+    private final Supplier<String> outage;
     private long firstFailureNanos; // guarded by this, like the fields below
     private long failures;
     private boolean reported;
@@ -33,6 +34,12 @@ public final class WorkLog {
      *     log nothing, for a caller that reports by itself
      */
     public WorkLog(Scheduler scheduler, @Nullable Supplier<String> work) {
+        this(scheduler, work, () -> "");
+    }
+
+    /** Creates a log that also says why the client has no connection. The supplier returns nothing if it has one. */
+    public WorkLog(Scheduler scheduler, @Nullable Supplier<String> work, Supplier<String> outage) {
+        this.outage = outage;
         this.scheduler = scheduler;
         this.work = work;
     }
@@ -70,8 +77,9 @@ public final class WorkLog {
             }
             reported = true;
         }
+        String connection = outage.get();
         warn("has failed " + count + " times in " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s and keeps trying: "
-                + describe(cause));
+                + describe(cause) + (connection.isEmpty() ? "" : "; " + connection));
     }
 
     /** Ends a series of failures. Logs the recovery if the series was logged. */

@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +42,7 @@ class QuorateUrlTest {
             http://localhost:1,localhost:2             | endpoint 2 of the URL
             http://localhost                           | host:port
             http://localhost:99999                     | host:port
+            http://app_store:1                         | underscore
             https://localhost:1,http://localhost:2     | mixes
             mem:name                                   | has no name
             mem:?pasword=secret                        | pasword is not a setting
@@ -71,6 +79,27 @@ class QuorateUrlTest {
                 .isThrownBy(() -> Quorate.builder("mem:").ttl(Duration.ofMillis(1500)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Quorate.builder("mem:").timeLimit(Duration.ZERO));
+    }
+
+    @Test
+    void namesTheEndpointAndTheCauseWithoutAConnection() throws IOException {
+        try (Socket bound = new Socket()) {
+            bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String url = "http://127.0.0.1:" + bound.getLocalPort();
+            try (Quorate store =
+                    Quorate.builder(url).timeLimit(Duration.ofMillis(100)).open()) {
+                for (Runnable call : List.<Runnable>of(
+                        () -> store.view("a"), () -> store.watch("a", changes -> {}), () -> store.register("a", "b"))) {
+                    Conditions.await(
+                            "the cause",
+                            () -> { // a slow attempt to connect may end after the time limit
+                                String text = catchThrowable(call::run).toString();
+                                assertThat(text).startsWith(QuorateException.class.getName());
+                                return text.contains(url) && text.contains("refused");
+                            });
+                }
+            }
+        }
     }
 
     @Test

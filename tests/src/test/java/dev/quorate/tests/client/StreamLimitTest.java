@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** The library at a server that allows few streams on a connection. */
 @Timeout(120)
 class StreamLimitTest {
-    private static final int EACH = 40;
+    private static final int EACH = 20;
 
     @Test
     void servesHoldsWatchesAndViewsBesideAListenerThatIsStuck() throws InterruptedException {

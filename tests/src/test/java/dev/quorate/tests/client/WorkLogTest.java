@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** The log of work that keeps failing, in virtual time. */
 class WorkLogTest implements Scheduler {
-    private final WorkLog work = new WorkLog(this, () -> "the job " + WorkLog.quote("a\nb"));
+    private String outage = "";
+    private final WorkLog work = new WorkLog(this, () -> "the job " + WorkLog.quote("a\nb"), () -> outage);
     private long seconds;
 
     @Override
@@ -33,6 +34,15 @@ class WorkLogTest implements Scheduler {
             work.failed(new CompletionException(EtcdError.NO_LEADER.exception()));
         }
         work.succeeded();
+    }
+
+    @Test
+    void saysWhyThereIsNoConnection() {
+        try (LibraryLog log = new LibraryLog("the job")) {
+            outage = "cannot connect to a";
+            failFor(11);
+            assertThat(log.records).extracting(LogRecord::getMessage).anyMatch(text -> text.endsWith("; " + outage));
+        }
     }
 
     @Test
