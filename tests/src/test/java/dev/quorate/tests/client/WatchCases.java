@@ -18,6 +18,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.RequestOp;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -173,7 +174,7 @@ abstract class WatchCases extends QuorateCases {
             AtomicReference<View> field = new AtomicReference<>();
             CompletableFuture<Boolean> assigned = new CompletableFuture<>();
             field.set(store.view(prefix, changes -> assigned.complete(field.get() != null)));
-            try (View view = field.get()) {
+            try (View view = Objects.requireNonNull(field.get())) {
                 assertThat(view.snapshot().entries()).hasSize(1);
                 assertThat(assigned.get()).isTrue();
             }
