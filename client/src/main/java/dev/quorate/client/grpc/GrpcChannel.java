@@ -12,7 +12,6 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.TlsChannelCredentials;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -21,8 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +48,7 @@ public final class GrpcChannel implements Channel {
     private boolean closed; // guarded by this
 
     /**
-     * Creates a channel on the transport that grpc-java finds. It connects on first use.
+     * Creates a channel on Netty, with the TLS of the JDK. It connects on first use.
      *
      * @param endpoint {@code host:port}, also after {@code http://} or {@code https://}, or {@code unix://path}
      * @throws IllegalArgumentException if the endpoint is malformed
@@ -99,17 +96,7 @@ public final class GrpcChannel implements Channel {
     }
 
     private static ManagedChannelBuilder<?> defaultBuilder(String target, boolean tls, GrpcSettings settings) {
-        if (!tls) {
-            return Grpc.newChannelBuilder(target, InsecureChannelCredentials.create());
-        }
-        TlsChannelCredentials.Builder credentials = TlsChannelCredentials.newBuilder();
-        if (!settings.keys().isEmpty()) {
-            credentials.keyManager(settings.keys().toArray(KeyManager[]::new));
-        }
-        if (!settings.trust().isEmpty()) {
-            credentials.trustManager(settings.trust().toArray(TrustManager[]::new));
-        }
-        return Grpc.newChannelBuilder(target, credentials.build());
+        return Grpc.newChannelBuilder(target, tls ? JdkTls.credentials(settings) : InsecureChannelCredentials.create());
     }
 
     @Override
