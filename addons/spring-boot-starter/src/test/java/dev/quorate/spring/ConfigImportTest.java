@@ -70,6 +70,7 @@ class ConfigImportTest {
     void prepare(@TempDir Path temporary) {
         folder = temporary;
         application.addListeners(new Recorder());
+        application.setDefaultProperties(Map.of("quorate.time-limit", "5m"));
     }
 
     private final class Recorder implements ApplicationListener<QuorateConfigChangedEvent> {
@@ -99,7 +100,7 @@ class ConfigImportTest {
     }
 
     private Quorate startEmpty() {
-        return start("quorate.url=mem:", "quorate.time-limit=5m", OPTIONAL_SHOP);
+        return start("quorate.url=mem:", OPTIONAL_SHOP);
     }
 
     /** Fills a directory with keys and values, and returns its URL. */
@@ -341,7 +342,6 @@ class ConfigImportTest {
         Quorate store = start(
                 OPTIONAL_SHOP,
                 "quorate.url=" + member.clientUrls().get(0),
-                "quorate.time-limit=5m",
                 "quorate.user=guest",
                 "quorate.password=secret",
                 "quorate.ssl.bundle=store",
