@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.LeaseGrantResponse;
+import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
@@ -19,6 +22,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -52,8 +56,10 @@ class FailuresTest {
             onCall.run();
             return answers.remove();
         });
+        Leases leases = fake(Leases.class, (proxy, method, arguments) -> answers.remove());
         Services services = fake(
-                Services.class, (proxy, method, arguments) -> method.getName().equals("kv") ? kv : null);
+                Services.class,
+                (proxy, method, arguments) -> Map.of("kv", kv, "leases", leases).get(method.getName()));
         return Quorate.builder(services).timeLimit(limit).open();
     }
 
@@ -78,6 +84,21 @@ class FailuresTest {
         assertThatExceptionOfType(UnknownOutcomeException.class)
                 .isThrownBy(() -> patient(NOTHING, error).update("key", now -> "value"))
                 .matches(failure -> failure.is(error));
+    }
+
+    @Test
+    void aPutWithATtlRepeatsItsGrantAndRevokesOnlyAfterARefusal() {
+        LeaseGrantResponse granted = new LeaseGrantResponse(HEADER, 1, 60);
+        LeaseRevokeResponse revoked = new LeaseRevokeResponse(HEADER);
+        Quorate store = patient(
+                EtcdError.TIMEOUT, granted, EtcdError.PERMISSION_DENIED, revoked, granted, EtcdError.TIMEOUT, revoked);
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> store.put("key", "value", Duration.ofMinutes(1)))
+                .matches(failure -> failure.is(EtcdError.PERMISSION_DENIED));
+        assertThat(answers).hasSize(3);
+        assertThatExceptionOfType(UnknownOutcomeException.class)
+                .isThrownBy(() -> store.put("key", "value", Duration.ofMinutes(1)));
+        assertThat(answers).hasSize(1);
     }
 
     @Test
