@@ -71,12 +71,12 @@ final class ConfigLocations
 
     /** Stays empty, since a refresh by Spring Cloud replaces it. The sources with the values stand before it. */
     static final class Place extends MapPropertySource {
-        final String prefixes;
+        final String path;
         final boolean optional;
 
         Place(ConfigDataLocation location) {
             super(location.toString(), Map.of());
-            prefixes = location.getNonPrefixedValue(SCHEME);
+            path = location.getNonPrefixedValue(SCHEME).strip();
             optional = location.isOptional();
         }
     }

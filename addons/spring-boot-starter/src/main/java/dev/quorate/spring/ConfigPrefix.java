@@ -40,10 +40,10 @@ final class ConfigPrefix {
 
     /** Returns the prefixes of an import with those of the active profiles, the lowest precedence first. */
     static List<ConfigPrefix> of(ConfigLocations.Place place, Environment environment) {
-        Stream<String> paths = place.prefixes.isBlank()
+        Stream<String> paths = place.path.isEmpty()
                 ? Stream.of("application", environment.getProperty("spring.application.name", "application"))
                         .map(name -> "config/" + name)
-                : Arrays.stream(place.prefixes.split(";")).map(String::strip).filter(path -> !path.isEmpty());
+                : Stream.of(place.path);
         return paths.flatMap(path -> {
                     String extension = ConfigText.extension(path);
                     String end = extension.isEmpty() ? "/" : extension;
@@ -116,12 +116,13 @@ final class ConfigPrefix {
     /** Returns 0, but for the document of a profile the position of that from 1, or -1 if it is not active. */
     private int rank(String key, Environment environment) {
         String extension = ConfigText.extension(key);
-        if (extension.isEmpty() || !key.startsWith(prefix + PROFILE_DOCUMENT)) {
+        int name = key.lastIndexOf('/') + 1;
+        if (extension.isEmpty() || key.equals(prefix) || !key.startsWith(PROFILE_DOCUMENT, name)) {
             return 0;
         }
         String[] active = environment.getActiveProfiles();
         int index = List.of(active.length == 0 ? environment.getDefaultProfiles() : active)
-                .indexOf(key.substring(prefix.length() + PROFILE_DOCUMENT.length(), key.length() - extension.length()));
+                .indexOf(key.substring(name + PROFILE_DOCUMENT.length(), key.length() - extension.length()));
         return index < 0 ? -1 : index + 1;
     }
 

@@ -64,13 +64,18 @@ final class ImportedStore {
                 log.warn("The application starts without " + prefix.place.getName() + ", and keeps trying: " + problem);
             }
         }
-        for (ConfigPrefix prefix : prefixes) {
-            if (!prefix.place.optional
-                    && prefixes.stream().allMatch(each -> !each.place.equals(prefix.place) || each.isEmpty())) {
-                throw failure(
-                        prefix,
-                        "the store has no key at " + prefix.prefix,
-                        "Correct the prefix, store a key there, or write optional: before the import.");
+        for (ConfigLocations.Place place : ConfigLocations.in(environment)) {
+            List<ConfigPrefix> own =
+                    prefixes.stream().filter(each -> each.place.equals(place)).toList();
+            if (own.stream().allMatch(each -> each.isOpen() && each.isEmpty())) {
+                String problem = "the store has no key at " + own.get(0).prefix;
+                if (!place.optional) {
+                    throw failure(
+                            own.get(0),
+                            problem,
+                            "Correct the prefix, store a key there, or write optional: before the import.");
+                }
+                log.info("Nothing is imported from " + place.getName() + " yet: " + problem);
             }
         }
         loaded = ConfigSources.of(prefixes, environment);

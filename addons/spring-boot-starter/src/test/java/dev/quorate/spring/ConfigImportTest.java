@@ -147,7 +147,7 @@ class ConfigImportTest {
                 "one-prod.yml", "i: profile");
         Files.writeString(
                 folder.resolve("application.properties"),
-                "a=file\nz=file\nquorate.url=mem:\nspring.config.import=quorate:common/,quorate:shop;one.yml");
+                "a=file\nz=file\nquorate.url=mem:\nspring.config.import=quorate:common/,quorate:shop,quorate:one.yml");
         Files.writeString(folder.resolve("application-prod.properties"), "quorate.url=" + url.replace('\\', '/'));
 
         start("spring.config.location=" + folder.toUri(), "spring.profiles.active=prod", "g=argument");
@@ -168,6 +168,24 @@ class ConfigImportTest {
                         .bind("list", int[].class)
                         .get())
                 .containsExactly(3);
+    }
+
+    @Test
+    void takesTheProfileOfADocumentFromItsNameInAnyFolder() {
+        String url = stored(
+                "shop/db/application-prod.yml", "a: prod",
+                "shop/db/application-test.yml", "a: test",
+                "shop/application-parts/b.yml", "b: all");
+        start("quorate.url=" + url, SHOP, "spring.profiles.active=prod");
+        assertThat(List.of(property("a"), property("b"))).containsExactly("prod", "all");
+    }
+
+    @Test
+    void namesEachImportThatHasNoKey(CapturedOutput output) {
+        String at = "quorate.url=" + stored("shop/a", "1");
+        assertThat(failure(at, SHOP + ";shpo")).contains("no key at", "shpo/");
+        start(at, SHOP + ",optional:quorate:shpo");
+        assertThat(output.getAll()).containsOnlyOnce("no key at shpo/").doesNotContain("no key at shop/");
     }
 
     @Test
