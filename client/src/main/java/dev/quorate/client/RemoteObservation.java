@@ -8,9 +8,13 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaderRequest;
 import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.api.rpc.ElectionMethods;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Leaders of an election. A new call repeats the current leader, or an earlier one if its member lags. */
+/**
+ * Leaders of an election. A new call repeats the current leader, or an earlier one if its member lags or the store was
+ * restored. A linearizable read tells these apart.
+ */
 final class RemoteObservation extends Exchange implements Elections.Observation {
     private final Bytes name;
     private final Elections.Observer observer;
@@ -43,14 +47,31 @@ final class RemoteObservation extends Exchange implements Elections.Observation 
         accepted();
         LeaderResponse response = ElectionMethods.OBSERVE.response().decode(message);
         KeyValue leader = response.kv();
-        boolean newer = last == null
-                || leader.createRevision() > last.createRevision()
-                || (leader.createRevision() == last.createRevision() && leader.modRevision() > last.modRevision());
-        if (newer && !canceled) {
-            last = leader;
-            observer.onLeader(response);
+        KeyValue before = last;
+        if (isNewer(leader)) {
+            report(response);
+        } else if (!leader.equals(before)) {
+            var unused = calls.call(ElectionMethods.LEADER, new LeaderRequest(name))
+                    .thenAccept(present -> execute(() -> {
+                        if (leader.equals(present.kv()) && (Objects.equals(before, last) || isNewer(leader))) {
+                            report(response);
+                        }
+                    }));
         }
         pull();
+    }
+
+    private boolean isNewer(KeyValue leader) {
+        return last == null
+                || leader.createRevision() > last.createRevision()
+                || (leader.createRevision() == last.createRevision() && leader.modRevision() > last.modRevision());
+    }
+
+    private void report(LeaderResponse response) {
+        if (!canceled) {
+            last = response.kv();
+            observer.onLeader(response);
+        }
     }
 
     @Override

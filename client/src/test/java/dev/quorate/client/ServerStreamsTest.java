@@ -112,6 +112,27 @@ class ServerStreamsTest {
     }
 
     @Test
+    void reportsAnEarlierLeaderOnlyIfAReadConfirmsIt() {
+        List<Object> seen = new ArrayList<>();
+        cluster.a.script.add(call -> sendLeader(call, 8, 9));
+        client.elections().observe(Bytes.utf8("e"), recorder(seen));
+        cluster.time.pass(10);
+        FakeCall observation = cluster.a.last();
+        for (long confirmed : new long[] {9, 3}) { // a member that lags, and then a restore
+            cluster.a.script.add(read -> {
+                sendLeader(read, confirmed - 1, confirmed);
+                read.finish();
+            });
+            sendLeader(observation, 2, 3);
+            cluster.time.pass(10);
+            assertThat(seen).last().isEqualTo(confirmed);
+        }
+        sendLeader(observation, 4, 4);
+        cluster.time.pass(10);
+        assertThat(seen).containsExactly(9L, 3L, 4L);
+    }
+
+    @Test
     void observesAnElectionWithoutCandidatesAcrossManyExpiredTokens() {
         Consumer<FakeCall> refuse = call -> call.end(EtcdError.INVALID_AUTH_TOKEN.exception(), false);
         RemoteServices single = cluster.clientWithUser().at("a");
