@@ -9,6 +9,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.namespace.Namespace;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.recipe.Transients;
+import dev.quorate.recipe.WorkLog;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,15 @@ final class Context {
     /** Returns a key with the prefix of the namespace. */
     Bytes storedKey(Bytes key) {
         return namespace.prefix().concat(key);
+    }
+
+    /** Returns the log of some background work, such as {@code the view of}, with its whole key, prefix or name. */
+    WorkLog log(String kind, Bytes name) {
+        Supplier<String> subject = () -> {
+            String stored = storedKey(name).toUtf8();
+            return kind + " " + (stored.isEmpty() ? "all keys" : WorkLog.quote(stored));
+        };
+        return new WorkLog(scheduler(), subject, client.store.outage());
     }
 
     /** Returns what all namespaces of the client share. */

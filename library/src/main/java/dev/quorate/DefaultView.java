@@ -3,9 +3,9 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
-import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.LocalView;
 import dev.quorate.recipe.PageSizes;
+import dev.quorate.recipe.WorkLog;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +33,14 @@ final class DefaultView implements View {
     static View open(Context context, Bytes prefix, Consumer<List<Change>> listener) {
         KeyRange range = KeyRange.prefix(Arguments.present(prefix, "prefix"));
         CompletableFuture<Boolean> assigned = new CompletableFuture<>();
-        Listening listening =
-                new Listening(context, listener, ChangeFeed.logOf("view", range, context.scheduler()), assigned);
+        WorkLog log = context.log("the view of", prefix);
+        Listening listening = new Listening(context, listener, log, assigned);
         LocalView copy = LocalView.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 PageSizes.KEYS_MAX,
+                log,
                 (events, revision) -> listening.deliver(events, false));
         listening.attach(copy.started(), copy.ended(), copy::close);
         listening.awaitStart(copy.started(), copy::listedKeys);
@@ -79,7 +80,8 @@ final class DefaultView implements View {
             return snapshot();
         }
         try {
-            if (!listening.completesInTime(copy.await(revision))) {
+            // A store that does not answer cannot contradict the state.
+            if (!listening.completesInTime(copy.await(revision)) && !copy.hasReached(revision)) {
                 throw listening.timeout();
             }
         } catch (QuorateException e) {

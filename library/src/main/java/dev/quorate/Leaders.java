@@ -7,10 +7,10 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.KeyQueue;
 import dev.quorate.recipe.LocalView;
 import dev.quorate.recipe.PageSizes;
+import dev.quorate.recipe.WorkLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,12 +55,13 @@ final class Leaders {
     /** Returns after the first list of the candidates. */
     static Subscription follow(Context context, Bytes name, Consumer<Optional<Entry>> listener) {
         KeyRange range = KeyQueue.first(name).range();
+        WorkLog log = context.log("the follower of", name);
         Listening listening = new Listening(
                 context,
                 changes -> listener.accept(Optional.of(changes.get(0))
                         .filter(change -> !change.deleted())
                         .map(change -> new Entry(change.keyBytes(), change.bytes(), change.revision()))),
-                ChangeFeed.logOf("view", range, context.scheduler()),
+                log,
                 CompletableFuture.completedFuture(true));
         Leaders leaders = new Leaders(range.key(), listening);
         CompletableFuture<LocalView> started = new CompletableFuture<>();
@@ -69,6 +70,7 @@ final class Leaders {
                 context.scheduler(),
                 range,
                 PageSizes.KEYS_MAX,
+                log,
                 (events, revision) -> started.thenCompose(leaders::report));
         listening.attach(queue.started(), queue.ended(), queue::close);
         listening.awaitStart(queue.started(), queue::listedKeys);

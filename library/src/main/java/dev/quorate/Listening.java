@@ -53,13 +53,14 @@ final class Listening implements Subscription, Tracked {
         if (fromRevision < 0) {
             throw new IllegalArgumentException("the revision is negative: " + fromRevision);
         }
-        WorkLog log = ChangeFeed.logOf("watch", range, context.scheduler());
+        WorkLog log = context.log("the watch of", prefix);
         Listening listening = new Listening(context, listener, log, CompletableFuture.completedFuture(true));
         ChangeFeed feed = ChangeFeed.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 fromRevision,
+                log,
                 (events, revision) -> listening.deliver(events, true));
         listening.attach(feed.started(), feed.ended(), feed::close);
         listening.awaitStart(feed.started(), () -> 0);

@@ -20,10 +20,7 @@ final class Tenure implements Tracked {
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
     Tenure(Context context, String kind, Bytes name) {
         this.context = context;
-        log = new WorkLog(
-                context.scheduler(),
-                () -> kind + " " + WorkLog.quote(context.storedKey(name).toUtf8()),
-                context.client().store.outage());
+        log = context.log(kind, name);
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),

@@ -42,7 +42,8 @@ public interface View extends Subscription {
     /**
      * Waits until the view has reached a revision, even one that has changed nothing under its prefix. So
      * {@code view.await(store.put(key, value))} lets a writer read its own write. The listener may still be running. A
-     * remote store must confirm that it has not been restored, so use {@link #snapshot} in an outage.
+     * remote store is asked to confirm that it has not been restored. In an outage, a state that has the revision is
+     * therefore returned only at the time limit; {@link #snapshot} does not wait.
      *
      * @return a state at that revision or a later one
      * @throws QuorateException at the time limit of the client, or if the view has ended

@@ -97,8 +97,8 @@ public final class ChangeFeed implements AutoCloseable {
 
     /** Starts a watch at a revision, inclusive, or with 0 at the creation of the watcher. */
     public static ChangeFeed start(
-            Services services, Scheduler scheduler, KeyRange range, long fromRevision, Listener listener) {
-        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, logOf("watch", range, scheduler), null);
+            Services services, Scheduler scheduler, KeyRange range, long fromRevision, WorkLog log, Listener listener) {
+        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, log, null);
         feed.nextRevision = fromRevision;
         feed.steps.execute(feed::open);
         return feed;
@@ -118,16 +118,6 @@ public final class ChangeFeed implements AutoCloseable {
         feed.mark = list;
         feed.steps.execute(feed::open);
         return feed;
-    }
-
-    /** Returns the log of a watch or a view of a prefix. */
-    public static WorkLog logOf(String kind, KeyRange range, Scheduler scheduler) {
-        return new WorkLog(
-                scheduler,
-                () -> "the " + kind + " of "
-                        + (range.key().equals(KeyRange.FROM_KEY)
-                                ? "all keys"
-                                : WorkLog.quote(range.key().toUtf8())));
     }
 
     /** Completes when the watcher exists, and fails if the watch ends before. */

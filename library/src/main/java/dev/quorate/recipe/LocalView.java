@@ -40,6 +40,7 @@ public final class LocalView implements AutoCloseable {
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile State state = new State(0, KeyTree.EMPTY);
+    private volatile boolean replaced; // the state is of a former history
     private volatile long listedKeys;
     private volatile Instant lastContact = Instant.EPOCH;
     private volatile boolean remote = true; // until a watch stream shows that the history cannot be replaced
@@ -52,7 +53,6 @@ public final class LocalView implements AutoCloseable {
     private CompletionStage<?> delivery = CompletableFuture.completedFuture(null); // the latest of the watch
     private HistoryMark mark = new HistoryMark(0, 0, null); // of the state
     private long lists; // that are complete; a check of an earlier one's state is outdated
-    private boolean replaced; // the state is of a former history
     private int failures;
 
     /**
@@ -64,13 +64,18 @@ public final class LocalView implements AutoCloseable {
     public record State(long revision, KeyTree keys) {}
 
     private LocalView(
-            Services services, Scheduler scheduler, KeyRange range, int pageSize, ChangeFeed.Listener listener) {
+            Services services,
+            Scheduler scheduler,
+            KeyRange range,
+            int pageSize,
+            WorkLog log,
+            ChangeFeed.Listener listener) {
         this.services = services;
         this.scheduler = scheduler;
         this.range = range;
         this.pageSize = pageSize;
         this.listener = listener;
-        log = ChangeFeed.logOf("view", range, scheduler);
+        this.log = log;
     }
 
     /**
@@ -82,8 +87,13 @@ public final class LocalView implements AutoCloseable {
      *     its deletions have the revision of the list
      */
     public static LocalView start(
-            Services services, Scheduler scheduler, KeyRange range, int pageSize, ChangeFeed.Listener listener) {
-        LocalView view = new LocalView(services, scheduler, range, pageSize, listener);
+            Services services,
+            Scheduler scheduler,
+            KeyRange range,
+            int pageSize,
+            WorkLog log,
+            ChangeFeed.Listener listener) {
+        LocalView view = new LocalView(services, scheduler, range, pageSize, log, listener);
         view.steps.execute(view::list);
         return view;
     }
@@ -165,7 +175,8 @@ public final class LocalView implements AutoCloseable {
         }
     }
 
-    private boolean hasReached(long revision) {
+    /** Returns whether the state has reached a revision, and is not known to be of a former history. */
+    public boolean hasReached(long revision) {
         return !replaced && revision <= state.revision;
     }
 
@@ -264,10 +275,11 @@ public final class LocalView implements AutoCloseable {
         failures = 0;
         log.succeeded();
         lists++;
-        replaced = false;
+        state = new State(listing.revision, listing.keys);
+        replaced = false; // after the state, for other threads
         lastContact = scheduler.now();
         mark = new HistoryMark(listing.clusterId, listing.revision, listing.latest());
-        steps.after(advance(new State(listing.revision, listing.keys), listing.difference), this::watch);
+        steps.after(advance(state, listing.difference), this::watch);
     }
 
     private CompletionStage<?> advance(State next, List<Event> events) {

@@ -20,10 +20,12 @@ class ChangeFeedTest {
     private CompletableFuture<?> listener = CompletableFuture.completedFuture(null);
 
     private ChangeFeed start(long from) {
-        return ChangeFeed.start(store.services(), store, KeyRange.prefix(Bytes.utf8("a")), from, (events, revision) -> {
-            seen.addAll(events);
-            return listener;
-        });
+        WorkLog log = new WorkLog(store, null);
+        return ChangeFeed.start(
+                store.services(), store, KeyRange.prefix(Bytes.utf8("a")), from, log, (events, revision) -> {
+                    seen.addAll(events);
+                    return listener;
+                });
     }
 
     static Throwable causeOf(CompletionStage<?> stage) {

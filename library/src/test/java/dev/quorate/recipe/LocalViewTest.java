@@ -27,7 +27,8 @@ class LocalViewTest {
     private final FakeHistory store = new FakeHistory();
     private final List<List<Event>> calls = new ArrayList<>();
     private CompletableFuture<?> listener = CompletableFuture.completedFuture(null);
-    private final LocalView view = LocalView.start(store.services(), store, RANGE, 2, (events, revision) -> {
+    private final WorkLog log = new WorkLog(store, null);
+    private final LocalView view = LocalView.start(store.services(), store, RANGE, 2, log, (events, revision) -> {
         calls.add(events);
         return listener;
     });

@@ -7,6 +7,7 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.recipe.LocalView;
+import dev.quorate.recipe.WorkLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,8 @@ final class ViewUse implements Use {
         this.app = app;
         this.range = range;
         revisions = app.world.revisions();
-        view = LocalView.start(app.services, app.process, range, 1 + app.world.dice(8), this::onChanges);
+        WorkLog log = new WorkLog(app.process, null);
+        view = LocalView.start(app.services, app.process, range, 1 + app.world.dice(8), log, this::onChanges);
         checked = view.state();
         app.when(view.ended(), (nothing, failure) -> {
             ended = true;

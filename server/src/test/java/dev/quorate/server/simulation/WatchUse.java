@@ -7,6 +7,7 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.HistoryCompacted;
+import dev.quorate.recipe.WorkLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,8 @@ final class WatchUse implements Use {
         this.range = range;
         revisions = app.world.revisions();
         next = Math.max(1, revisions.last() + 1 - app.world.dice(6));
-        feed = ChangeFeed.start(app.services, app.process, range, next, this::onChanges);
+        WorkLog log = new WorkLog(app.process, null);
+        feed = ChangeFeed.start(app.services, app.process, range, next, log, this::onChanges);
         app.when(feed.ended(), (nothing, failure) -> onEnd(failure));
     }
 

@@ -9,10 +9,12 @@ import dev.quorate.CompactedException;
 import dev.quorate.Entry;
 import dev.quorate.Hold;
 import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
 import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.View;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
@@ -98,10 +100,32 @@ class ReplacedHistoryTest {
         assertThat(log.records).isEmpty();
     }
 
+    @Test
+    void aViewHasItsRevisionInAnOutage() throws Exception {
+        long revision = store.put("c/mode", "old");
+        try (Quorate hasty =
+                Quorate.builder(address.url()).timeLimit(Duration.ofMillis(500)).open()) {
+            View view = viewDespiteTimeouts(hasty);
+            address.close();
+            assertThat(view.await(revision).entries()).extracting(Entry::text).containsExactly("old");
+            assertThatThrownBy(() -> view.await(revision + 1)).isInstanceOf(QuorateException.class);
+        }
+    }
+
+    private static View viewDespiteTimeouts(Quorate client) {
+        while (true) {
+            try {
+                return client.view("c/");
+            } catch (QuorateException e) {
+                assertThat(e.code()).isIn(StatusCode.DEADLINE_EXCEEDED, StatusCode.UNAVAILABLE);
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 20})
     void aWatchEnds(int writes) throws Exception {
-        Subscription watch = store.watch("c/", calls::add);
+        Subscription watch = store.namespace("c/").watch("", calls::add);
         store.put("c/mode", "lost");
         store.put("c/mode", "lost");
         assertThat(calls.take().get(0).revision())
