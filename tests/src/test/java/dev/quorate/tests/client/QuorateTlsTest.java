@@ -28,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.X509TrustManager;
@@ -214,7 +215,7 @@ class QuorateTlsTest {
                         serve(CertificateSpec.named("server").names("localhost"), Map.of("bcrypt-cost", "4"));
                 Quorate store = client(member)
                         .trust(authorities)
-                        .user("root", () -> vault.get().join())
+                        .user("root", () -> Objects.requireNonNull(vault.get()).join())
                         .timeLimit(Duration.ofSeconds(1))
                         .open()) {
             Auth auth = member.auth();
