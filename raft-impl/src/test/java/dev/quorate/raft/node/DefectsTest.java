@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the defects of {@code dev/test/plant} still apply: the context and the removed lines of each patch must
+ * Checks that the defects of {@code dev/test/defects} still apply: the context and the removed lines of each patch must
  * exist in the sources.
  */
 final class DefectsTest {
@@ -21,8 +21,8 @@ final class DefectsTest {
     @Test
     void eachPatchStillApplies() throws IOException {
         List<Path> patches;
-        try (Stream<Path> files = Files.list(TOP.resolve("dev/test/defects"))) {
-            patches = files.sorted().toList();
+        try (Stream<Path> files = Files.walk(TOP.resolve("dev/test/defects"))) {
+            patches = files.filter(Files::isRegularFile).sorted().toList();
         }
         assertThat(patches).hasSizeGreaterThanOrEqualTo(10);
         for (Path patch : patches) {
