@@ -102,6 +102,16 @@ public interface Consensus extends AutoCloseable {
      */
     void changeMembership(ConfChange change, DropListener listener);
 
+    /** Proposes a configuration change that only the leader of a term may issue, like {@link #proposeInTerm}. */
+    default void changeMembershipInTerm(ConfChange change, long term, DropListener listener) {
+        ConsensusStatus now = status();
+        if (now.isLeader() && now.term() == term) {
+            changeMembership(change, listener);
+        } else {
+            listener.dropped(DropReason.NOT_LEADER);
+        }
+    }
+
     /**
      * Transfers leadership, or asks the leader to do so. The attempt ends after an election timeout; {@link #status}
      * shows whether it has succeeded.
