@@ -44,7 +44,7 @@ record AuditEntry(
         line.append("{\"time\":\"").append(Instant.ofEpochMilli(wallMillis)).append('"');
         text(line, "user", user);
         text(line, "client", client);
-        text(line, "method", subject.method().name());
+        text(line, "method", subject.method());
         names(line);
         keys(line);
         text(line, "outcome", outcome.text());

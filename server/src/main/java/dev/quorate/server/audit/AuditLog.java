@@ -12,6 +12,7 @@ import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -98,6 +99,13 @@ public final class AuditLog implements Runnable {
      */
     public void addDeniedWatch(Caller caller, Function<Caller, String> users, KeyRange range, Throwable failure) {
         new CallAudit(this, caller, users).denied(Subject.ofRange(WatchMethods.WATCH, range), failure);
+    }
+
+    /** Adds a line for an action of the autopilot, with its subject and its reason as names. */
+    public void addAutopilotAction(String action, String subject, String reason) {
+        Subject what =
+                new Subject("autopilot/" + action, List.of(), 0, List.of(), 0).withNames(List.of(subject, reason));
+        add(new AuditEntry(wallMillis(), "", "", what, AuditEntry.Outcome.OK, "", 0));
     }
 
     private void drop(long lines) {

@@ -16,20 +16,20 @@ import java.util.List;
 /**
  * Method and arguments of a call. Holds copies of the keys, so that the request with its values can be released.
  *
- * @param method the RPC
+ * @param method name of the RPC
  * @param names users, roles, leases and members that the call names, each cut at {@value #TEXT_CHARS_MAX} characters
  * @param namesOmitted number of further names
  * @param keys keys and ranges of the request, each cut at {@value #KEY_BYTES_MAX} bytes
  * @param keysOmitted number of further keys and ranges
  */
-record Subject(Method<?, ?> method, List<String> names, int namesOmitted, List<KeyRange> keys, int keysOmitted) {
+record Subject(String method, List<String> names, int namesOmitted, List<KeyRange> keys, int keysOmitted) {
     private static final int KEY_BYTES_MAX = 1024;
     private static final int KEYS_MAX = 100;
     private static final int TEXT_CHARS_MAX = 1024;
     private static final int NAMES_MAX = 100;
 
     static Subject ofNames(Method<?, ?> method, String... names) {
-        return new Subject(method, List.of(), 0, List.of(), 0).withNames(List.of(names));
+        return new Subject(method.name(), List.of(), 0, List.of(), 0).withNames(List.of(names));
     }
 
     Subject withNames(List<String> value) {
@@ -51,7 +51,7 @@ record Subject(Method<?, ?> method, List<String> names, int namesOmitted, List<K
     }
 
     static Subject ofRange(Method<?, ?> method, KeyRange range) {
-        return new Subject(method, List.of(), 0, List.of(copy(range)), 0);
+        return new Subject(method.name(), List.of(), 0, List.of(copy(range)), 0);
     }
 
     static Subject ofKey(Method<?, ?> method, Bytes key) {
@@ -64,7 +64,11 @@ record Subject(Method<?, ?> method, List<String> names, int namesOmitted, List<K
         List<KeyRange> kept =
                 ranges.stream().distinct().limit(KEYS_MAX).map(Subject::copy).toList();
         return new Subject(
-                method, List.of(), 0, kept, (int) ranges.stream().distinct().count() - kept.size());
+                method.name(),
+                List.of(),
+                0,
+                kept,
+                (int) ranges.stream().distinct().count() - kept.size());
     }
 
     private static void collect(RequestOp operation, List<KeyRange> ranges) {

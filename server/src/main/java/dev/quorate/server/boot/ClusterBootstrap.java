@@ -4,6 +4,7 @@ package dev.quorate.server.boot;
 import dev.quorate.api.model.Member;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
@@ -44,9 +45,25 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 : ofExisting(config, others);
     }
 
+    /**
+     * Returns what the autopilot has found.
+     *
+     * @throws BootException if the directory has data from a start without the autopilot
+     */
+    static ClusterBootstrap of(MemberConfig config, @Nullable Instance stored) {
+        if (stored == null || stored.members().isEmpty()) {
+            throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: delete the"
+                    + " data dir if the cluster has a leader, and this instance joins again");
+        }
+        return new ClusterBootstrap(
+                new Identity(stored.id(), stored.clusterId()),
+                stored.founder() ? stored.members() : List.of(),
+                stored.members());
+    }
+
     /** Derives a new cluster from the configuration alone. */
     static ClusterBootstrap ofNew(MemberConfig config) {
-        InitialCluster cluster = cluster(config);
+        InitialCluster cluster = config.seeds();
         checkLocalName(config, cluster);
         checkAdvertised(config, cluster);
         checkUnique(cluster);
@@ -83,7 +100,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     }
 
     private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others) {
-        InitialCluster cluster = cluster(config);
+        InitialCluster cluster = config.seeds();
         checkLocalName(config, cluster);
         checkUnique(cluster);
         List<Member> configured = members(config, cluster);
@@ -119,13 +136,6 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         Logs.of(ClusterBootstrap.class)
                 .warn(problem + "check the URLs in initial-cluster, and start this member again when another one runs");
         return new BootException(problem + "could not retrieve cluster information from the given URLs");
-    }
-
-    private static InitialCluster cluster(MemberConfig config) {
-        return config.cluster()
-                .initialMembers()
-                .orElseGet(() -> InitialCluster.of(config.name(), config.peers().advertiseUrls()))
-                .normalized();
     }
 
     private static void checkLocalName(MemberConfig config, InitialCluster cluster) {

@@ -16,6 +16,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
+import dev.quorate.server.autopilot.Report;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.PeerHash;
 import dev.quorate.server.runtime.StartWaits;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -99,6 +101,15 @@ final class RemoteMembers {
     /** Returns the configuration with the initial members that discovery finds. */
     MemberConfig discover(MemberConfig config) {
         return waits.await(() -> DiscoveredCluster.resolve(config, adapters));
+    }
+
+    /** Calls the autopilot of an instance. Does not block. */
+    CompletionStage<Bytes> askAutopilot(String url, Bytes request, long timeoutNanos) {
+        if (provider == null) {
+            return CompletableFuture.failedFuture(new BootException("no peer transport is on the class path"));
+        }
+        return provider.ask(url, Report.CALL, request, tls, sockets, timeoutNanos)
+                .thenApply(Answer::body);
     }
 
     /** Like {@code join}, but an interrupt ends the wait and the call. */

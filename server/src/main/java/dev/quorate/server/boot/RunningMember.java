@@ -25,6 +25,7 @@ import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.Workers;
 import dev.quorate.raft.spi.PeerIdentity;
+import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
@@ -34,6 +35,13 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.autopilot.Arrival;
+import dev.quorate.server.autopilot.AutopilotException;
+import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.autopilot.Pilot;
+import dev.quorate.server.autopilot.Seeds;
+import dev.quorate.server.autopilot.Self;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.MonitoringConfig;
@@ -51,12 +59,16 @@ import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,6 +108,7 @@ public final class RunningMember implements AutoCloseable {
     private final Object closing = new Object();
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
+    private volatile @Nullable Pilot pilot;
 
     private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters) {
         this.adapters = adapters;
@@ -227,6 +240,7 @@ public final class RunningMember implements AutoCloseable {
             running.boot(waits);
             return running;
         } catch (StorageException
+                | AutopilotException
                 | SnapshotException
                 | WalDamagedException
                 | UncheckedIOException
@@ -288,7 +302,16 @@ public final class RunningMember implements AutoCloseable {
         long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis());
         RemoteMembers remote =
                 new RemoteMembers(provider.orElse(null), peerTls, peerSockets(), requestNanos, adapters, waits);
-        StoredMember stored = openStorage(remote);
+        Actions actions = new Actions(metrics, config.cluster().autopilot().enabled() ? openAuditLog(threads) : null);
+        Seeds seeds = arrive(
+                remote,
+                threads,
+                actions,
+                waits,
+                id -> newPeerTransport(provider, new ClusterBootstrap.Identity(id, 0), peerTls, PeerObserver.NONE));
+        StoredMember stored = openStorage(() -> seeds == null
+                ? ClusterBootstrap.of(config, remote)
+                : ClusterBootstrap.of(config, seeds.self().stored()));
         steps.completed("open storage and read log");
         parts.own(threads); // again, to be closed before the storage that its tasks read
         SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
@@ -304,7 +327,7 @@ public final class RunningMember implements AutoCloseable {
                         threads.pools(),
                         format,
                         credentials,
-                        openAuditLog(threads),
+                        actions.audit() == null ? openAuditLog(threads) : actions.audit(),
                         faults,
                         memory),
                 stored.engine(),
@@ -323,6 +346,15 @@ public final class RunningMember implements AutoCloseable {
         MemberAssembly assembly = restore(stored, ports);
         Member restored = assembly.member();
         steps.completed("restore member");
+        if (seeds != null) {
+            long id = stored.identity().memberId();
+            seeds.self()
+                    .adopt(
+                            id,
+                            stored.identity().clusterId(),
+                            restored.membership().member(id));
+            pilot = new Pilot(seeds, actions, restored, ports.peers(), faults);
+        }
         RaftBootstrap start = prepareLog(stored, restored, ports.peers(), provider.isPresent());
         if (stored.hasLog() && config.maintenance().corruption().atStart()) {
             RestoredHashes.check(stored, restored, remote);
@@ -342,6 +374,36 @@ public final class RunningMember implements AutoCloseable {
         threads.start("quorate-boot", () -> serve(restored, stored.identity(), certificates.clients()));
     }
 
+    /** Waits until the autopilot has found the cluster. Returns null if it is off, or the storage keeps nothing. */
+    private @Nullable Seeds arrive(
+            RemoteMembers remote, Threads threads, Actions actions, StartWaits waits, LongFunction<Peers> port) {
+        StorageConfig storage = config.storage();
+        if (!config.cluster().autopilot().enabled()
+                || !StorageEngines.named(storage.engine(), adapters).durable()) {
+            return null;
+        }
+        Path data = storage.dataDir();
+        DataDir.resumeReplacement(data);
+        v2.checkIfForeign();
+        try (InstanceFolder folder = new InstanceFolder(
+                data,
+                () -> DataDir.open(data, null)::close,
+                () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent())) {
+            Self self = new Self(config, folder, new SecureRandom()::nextLong);
+            Seeds seeds = new Seeds(self, remote::askAutopilot, clock, threads.timer(), waits::setAwaited);
+            Arrival.await(
+                    seeds,
+                    actions,
+                    id -> {
+                        peerPorts.close();
+                        return port.apply(id);
+                    },
+                    waits);
+            steps.completed("find cluster");
+            return seeds;
+        }
+    }
+
     private MemberAssembly restore(StoredMember stored, MemberAssembly.Ports ports) {
         ClusterBootstrap.Identity identity = stored.identity();
         MemberAssembly assembly = MemberAssembly.restore(
@@ -355,11 +417,11 @@ public final class RunningMember implements AutoCloseable {
         return assembly;
     }
 
-    private StoredMember openStorage(RemoteMembers remote) {
+    private StoredMember openStorage(Supplier<ClusterBootstrap> cluster) {
         StorageConfig storage = config.storage();
         EngineContext context =
                 new EngineContext(storage.commits().withSync(!storage.unsafeNoSync()), clock, metrics, memory);
-        return StoredMember.open(config, v2, remote, StorageEngines.named(storage.engine(), adapters), context, parts);
+        return StoredMember.open(config, v2, cluster, StorageEngines.named(storage.engine(), adapters), context, parts);
     }
 
     private @Nullable AuditLog openAuditLog(Threads threads) {
@@ -409,8 +471,22 @@ public final class RunningMember implements AutoCloseable {
 
     private Peers openPeerTransport(
             Optional<PeerTransportProvider> provider, ClusterBootstrap.Identity identity, @Nullable PeerTls tls) {
+        Peers peers = newPeerTransport(
+                provider,
+                identity,
+                tls,
+                provider.isEmpty() ? PeerObserver.NONE : new PeerMetrics(metrics, identity.memberId()));
+        parts.own(peers.transport());
+        return peers;
+    }
+
+    private Peers newPeerTransport(
+            Optional<PeerTransportProvider> provider,
+            ClusterBootstrap.Identity identity,
+            @Nullable PeerTls tls,
+            PeerObserver observer) {
         SocketFiles.removeStale(config.peers().listenUrls());
-        Peers peers = provider.map(found -> found.open(
+        return provider.map(found -> found.open(
                         new PeerSettings(
                                 new PeerIdentity(
                                         identity.memberId(),
@@ -424,10 +500,8 @@ public final class RunningMember implements AutoCloseable {
                                         1_000 + config.consensus().electionMillis()),
                                 config.service().requestBytesMax(),
                                 peerSockets()),
-                        new PeerMetrics(metrics, identity.memberId())))
+                        observer))
                 .orElseGet(Member::noPeers);
-        parts.own(peers.transport());
-        return peers;
     }
 
     private dev.quorate.raft.spi.Random electionRandom(ClusterBootstrap.Identity identity) {
@@ -494,7 +568,9 @@ public final class RunningMember implements AutoCloseable {
     /** Opens the client ports when the member has joined its cluster. Runs on a thread of its own. */
     private void serve(Member restored, ClusterBootstrap.Identity identity, @Nullable Tls tls) {
         try {
-            CompletableFuture<Object> joined = CompletableFuture.anyOf(restored.publish(), failure, ready);
+            Pilot autopilot = pilot;
+            CompletableFuture<Object> joined =
+                    CompletableFuture.anyOf(autopilot == null ? restored.publish() : autopilot.start(), failure, ready);
             clients.prepare(restored.services(), listenerSettings(tls), metrics, faults, restored.stallDetector());
             joined.join();
             if (failure.isDone()) {
@@ -557,7 +633,11 @@ public final class RunningMember implements AutoCloseable {
                 return; // a consequence of the first failure
             }
             try {
-                if (cause instanceof MemberRemovedException) {
+                Pilot autopilot = pilot;
+                if (cause instanceof MemberRemovedException && autopilot != null) {
+                    autopilot.removed();
+                    LOG.warn("this member was removed from its cluster and stops; at its next start it joins again");
+                } else if (cause instanceof MemberRemovedException) {
                     LOG.atWarn().addKeyValue("error", cause.getMessage()).log("server error");
                     LOG.atWarn().log("data-dir used by this member must be removed");
                 } else {

@@ -36,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -59,13 +60,14 @@ record StoredMember(
     /**
      * Opens the storage. A member without a log contacts the other members before it writes anything.
      *
+     * @param cluster finds the cluster of a member without a log
      * @param parts owner of the opened resources
      * @throws BootException if the directory is in use, belongs to another engine, or contradicts the configuration
      */
     static StoredMember open(
             MemberConfig config,
             V2Data v2,
-            RemoteMembers remote,
+            Supplier<ClusterBootstrap> cluster,
             StorageEngineProvider provider,
             EngineContext context,
             OpenParts parts) {
@@ -76,8 +78,7 @@ record StoredMember(
             v2.checkIfForeign();
             DataDir.checkEngine(directory, provider.name());
             boolean hadStore = DataDir.storedEngine(directory).isPresent();
-            ClusterBootstrap bootstrap =
-                    DataDir.holdsLog(config.storage()) ? null : ClusterBootstrap.of(config, remote);
+            ClusterBootstrap bootstrap = DataDir.holdsLog(config.storage()) ? null : cluster.get();
             DataDir dataDir =
                     parts.own(DataDir.open(directory, config.storage().walDir().orElse(null)));
             StorageEngine engine = parts.own(provider.open(dataDir.store(provider.name()), Buckets.ALL, context));
@@ -88,8 +89,9 @@ record StoredMember(
                             StoreReplacement.storedIndex(engine),
                             logLimits(config, context.memory()).catchUpBytesMax())
                     .orElse(null);
-            if (content == null && bootstrap == null) { // the WAL files are empty
-                bootstrap = ClusterBootstrap.of(config, remote);
+            boolean resumes = config.cluster().autopilot().enabled() && content != null && isBlank(content);
+            if (resumes || (content == null && bootstrap == null)) { // the WAL files are empty
+                bootstrap = cluster.get();
             }
             if (content == null && hadStore && !dataDir.hadLog() && StoreReplacement.storedIndex(engine) == 0) {
                 LOG.warn("the data dir has an empty store and no log, so it starts as a new member; unless its"
@@ -101,7 +103,7 @@ record StoredMember(
             throw new BootException("data dir " + directory + " holds a member, which storage "
                     + config.storage().engine() + " would not read: choose another data dir or storage");
         }
-        ClusterBootstrap bootstrap = ClusterBootstrap.of(config, remote);
+        ClusterBootstrap bootstrap = cluster.get();
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
     }
 
@@ -145,6 +147,10 @@ record StoredMember(
         return dataDir == null ? null : dataDir.indexFile();
     }
 
+    private static boolean isBlank(WalContent log) {
+        return log.lastIndex() == 0 && log.state().equals(HardState.EMPTY);
+    }
+
     boolean hasLog() {
         return content != null;
     }
@@ -186,10 +192,9 @@ record StoredMember(
             }
             return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
         }
-        boolean blank = log.lastIndex() == 0 && log.state().equals(HardState.EMPTY);
-        if (blank && config.cluster().initialState() == ClusterConfig.State.NEW) {
+        if (isBlank(log) && (bootstrap != null || config.cluster().initialState() == ClusterConfig.State.NEW)) {
             // The process was killed after it had created the log and before the first entry.
-            ClusterBootstrap again = ClusterBootstrap.ofNew(config);
+            ClusterBootstrap again = bootstrap != null ? bootstrap : ClusterBootstrap.ofNew(config);
             if (again.identity().equals(identity())) {
                 return RaftBootstrap.of(again.initialMembers());
             }
@@ -219,7 +224,7 @@ record StoredMember(
     List<Member> initialPeers(List<Member> stored) {
         ClusterBootstrap initial = bootstrap;
         List<Member> members = stored;
-        if (!hasLog() && initial != null) {
+        if (initial != null) {
             members = initial.known();
         } else if (config.cluster().forceNew()) {
             members = List.of();

@@ -18,8 +18,10 @@ import org.apiguardian.api.API;
  * @param strictReconfigCheck whether to reject membership changes that could cost the quorum
  * @param learnersMax maximum number of learners
  * @param discovery how to find the initial members, in place of {@code initialMembers}
+ * @param autopilot care of membership and space without an operator
  */
 @API(status = API.Status.EXPERIMENTAL)
+// More than seven components: one per flag or group of flags
 public record ClusterConfig(
         Optional<InitialCluster> initialMembers,
         State initialState,
@@ -27,10 +29,31 @@ public record ClusterConfig(
         boolean forceNew,
         boolean strictReconfigCheck,
         int learnersMax,
-        DiscoverySettings discovery) {
+        DiscoverySettings discovery,
+        AutopilotConfig autopilot) {
     /** Defaults of etcd. */
     public static final ClusterConfig DEFAULTS =
             new ClusterConfig(Optional.empty(), State.NEW, "etcd-cluster", false, true, 1, DiscoverySettings.NONE);
+
+    /** Creates settings without the autopilot. */
+    public ClusterConfig(
+            Optional<InitialCluster> initialMembers,
+            State initialState,
+            String token,
+            boolean forceNew,
+            boolean strictReconfigCheck,
+            int learnersMax,
+            DiscoverySettings discovery) {
+        this(
+                initialMembers,
+                initialState,
+                token,
+                forceNew,
+                strictReconfigCheck,
+                learnersMax,
+                discovery,
+                AutopilotConfig.DEFAULTS);
+    }
 
     /** State of the initial cluster. */
     public enum State {
@@ -46,7 +69,8 @@ public record ClusterConfig(
      * @param value members of the initial cluster, including this one; a single-member cluster if empty
      */
     public ClusterConfig withInitialMembers(Optional<InitialCluster> value) {
-        return new ClusterConfig(value, initialState, token, forceNew, strictReconfigCheck, learnersMax, discovery);
+        return new ClusterConfig(
+                value, initialState, token, forceNew, strictReconfigCheck, learnersMax, discovery, autopilot);
     }
 
     /**
@@ -55,7 +79,8 @@ public record ClusterConfig(
      * @param value whether to create the cluster or to join an existing one
      */
     public ClusterConfig withInitialState(State value) {
-        return new ClusterConfig(initialMembers, value, token, forceNew, strictReconfigCheck, learnersMax, discovery);
+        return new ClusterConfig(
+                initialMembers, value, token, forceNew, strictReconfigCheck, learnersMax, discovery, autopilot);
     }
 
     /**
@@ -65,7 +90,7 @@ public record ClusterConfig(
      */
     public ClusterConfig withToken(String value) {
         return new ClusterConfig(
-                initialMembers, initialState, value, forceNew, strictReconfigCheck, learnersMax, discovery);
+                initialMembers, initialState, value, forceNew, strictReconfigCheck, learnersMax, discovery, autopilot);
     }
 
     /**
@@ -75,7 +100,7 @@ public record ClusterConfig(
      */
     public ClusterConfig withForceNew(boolean value) {
         return new ClusterConfig(
-                initialMembers, initialState, token, value, strictReconfigCheck, learnersMax, discovery);
+                initialMembers, initialState, token, value, strictReconfigCheck, learnersMax, discovery, autopilot);
     }
 
     /**
@@ -84,16 +109,25 @@ public record ClusterConfig(
      * @param value whether to reject membership changes that could cost the quorum
      */
     public ClusterConfig withStrictReconfigCheck(boolean value) {
-        return new ClusterConfig(initialMembers, initialState, token, forceNew, value, learnersMax, discovery);
+        return new ClusterConfig(
+                initialMembers, initialState, token, forceNew, value, learnersMax, discovery, autopilot);
     }
 
     /**
-     * Returns a copy with another value of {@link #learnersMax}.
+     * Returns a copy with another value of {@link #learnersMax}, which also limits the autopilot.
      *
      * @param value maximum number of learners
      */
     public ClusterConfig withLearnersMax(int value) {
-        return new ClusterConfig(initialMembers, initialState, token, forceNew, strictReconfigCheck, value, discovery);
+        return new ClusterConfig(
+                initialMembers,
+                initialState,
+                token,
+                forceNew,
+                strictReconfigCheck,
+                value,
+                discovery,
+                autopilot.withLearnersMax(value));
     }
 
     /**
@@ -103,6 +137,12 @@ public record ClusterConfig(
      */
     public ClusterConfig withDiscovery(DiscoverySettings value) {
         return new ClusterConfig(
-                initialMembers, initialState, token, forceNew, strictReconfigCheck, learnersMax, value);
+                initialMembers, initialState, token, forceNew, strictReconfigCheck, learnersMax, value, autopilot);
+    }
+
+    /** Returns a copy with another value of {@link #autopilot}. */
+    public ClusterConfig withAutopilot(AutopilotConfig value) {
+        return new ClusterConfig(
+                initialMembers, initialState, token, forceNew, strictReconfigCheck, learnersMax, discovery, value);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.url.MemberUrl;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.apiguardian.api.API;
 
 /**
@@ -43,6 +44,47 @@ public final class ConfigRules {
         if (config.storage().engine().equals("memory")) {
             checkMemory(config.cluster());
         }
+        if (config.cluster().autopilot().enabled()) {
+            checkAutopilot(config);
+        }
+    }
+
+    private static void checkAutopilot(MemberConfig config) {
+        ClusterConfig cluster = config.cluster();
+        refuseIf(
+                sources(cluster.discovery()) > 0,
+                "--autopilot needs its seeds in --initial-cluster, not from a discovery");
+        refuseIf(
+                config.storage().walDir().isPresent(),
+                "--autopilot binds a member to one directory: move the files of --wal-dir to member/wal in the data dir, and remove that flag");
+        Duration removeAfter = cluster.autopilot().removeAfter();
+        refuseIf(
+                removeAfter.isNegative() || removeAfter.isZero(),
+                "--autopilot-remove-after must be >0 (set to " + DurationText.format(removeAfter) + ")");
+        InitialCluster seeds = config.seeds();
+        refuseIf(
+                seeds.members().isEmpty()
+                        || seeds.members().containsKey("")
+                        || config.name().isEmpty(),
+                "--autopilot needs a --name, and seeds with names in --initial-cluster");
+        refuseIf(seeds.hasDuplicateUrl(), "initial cluster " + seeds + " has duplicate url");
+        List<String> own = MemberUrl.list(config.peers().advertiseUrls()).stream()
+                .map(MemberUrl::text)
+                .sorted()
+                .toList();
+        seeds.members()
+                .forEach((name, urls) -> refuseIf(
+                        name.equals(config.name())
+                                ? !urls.equals(own)
+                                : urls.stream().anyMatch(own::contains),
+                        "--initial-cluster has the seed " + name + " at " + String.join(",", urls)
+                                + ", but this instance has --name=" + config.name()
+                                + " and --initial-advertise-peer-urls=" + String.join(",", own)
+                                + "; name and URLs must both be those of a seed, or both differ"));
+        boolean alone = seeds.members().keySet().equals(Set.of(config.name()));
+        refuseIf(
+                !alone && config.peers().listenUrls().isEmpty(),
+                "--autopilot needs --listen-peer-urls, since other instances must reach this one");
     }
 
     /** Throws an {@link InvalidSettingException} if a condition holds. */

@@ -49,6 +49,14 @@ public record MemberConfig(
             ServiceConfig.DEFAULTS,
             MaintenanceConfig.DEFAULTS);
 
+    /** Returns the initial members with normalized URLs; this member alone if none are given. */
+    @API(status = API.Status.INTERNAL)
+    public InitialCluster seeds() {
+        return cluster.initialMembers()
+                .orElseGet(() -> InitialCluster.of(name, peers.advertiseUrls()))
+                .normalized();
+    }
+
     /**
      * Returns a copy with another value of {@link #name}.
      *

@@ -54,7 +54,10 @@ final class MemberStart {
             abandon();
             throw new BootException(
                     "the member was not ready within " + limit.toMillis()
-                            + " ms; in a cluster, a majority of the members must run",
+                            + " ms; "
+                            + (waits.awaited().isEmpty()
+                                    ? "in a cluster, a majority of the members must run"
+                                    : "it waits for " + waits.awaited()),
                     e);
         } catch (ExecutionException e) {
             abandon();

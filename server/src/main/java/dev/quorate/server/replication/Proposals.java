@@ -160,13 +160,28 @@ public final class Proposals {
      */
     public CompletableFuture<MembershipProposal.Outcome> proposeConfChange(
             ConfChange.Type type, long memberId, Bytes context) {
+        return proposeConfChange(type, memberId, context, consensus::changeMembership);
+    }
+
+    /** Proposes a configuration change that this member has decided as the leader of a term. */
+    public CompletableFuture<MembershipProposal.Outcome> proposeConfChangeInTerm(
+            ConfChange.Type type, long memberId, Bytes context, long term) {
+        return proposeConfChange(
+                type,
+                memberId,
+                context,
+                (change, listener) -> consensus.changeMembershipInTerm(change, term, listener));
+    }
+
+    private CompletableFuture<MembershipProposal.Outcome> proposeConfChange(
+            ConfChange.Type type, long memberId, Bytes context, BiConsumer<ConfChange, Consensus.DropListener> log) {
         if (stopped) {
             return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
         }
         ConfChange change = new ConfChange(ids.next(), type, memberId, context);
         MembershipProposal proposal = new MembershipProposal(change.id(), clock.monotonicNanos());
         pending.put(change.id(), proposal);
-        consensus.changeMembership(change, reason -> drop(proposal, reason));
+        log.accept(change, reason -> drop(proposal, reason));
         return proposal;
     }
 

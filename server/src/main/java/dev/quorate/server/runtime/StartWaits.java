@@ -14,6 +14,16 @@ import org.jspecify.annotations.Nullable;
 public final class StartWaits {
     private @Nullable Thread waiting;
     private boolean abandoned;
+    private volatile String awaited = "";
+
+    /** Returns for whom the autopilot has last waited; empty if it has not. */
+    public String awaited() {
+        return awaited;
+    }
+
+    public void setAwaited(String text) {
+        awaited = text;
+    }
 
     /**
      * Runs a wait that an interrupt ends.

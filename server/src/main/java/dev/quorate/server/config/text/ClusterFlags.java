@@ -2,6 +2,7 @@
 package dev.quorate.server.config.text;
 
 import dev.quorate.api.discovery.DiscoverySettings;
+import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InitialCluster;
@@ -35,9 +36,12 @@ final class ClusterFlags {
                 .withStrictReconfigCheck(
                         in.flag("strict-reconfig-check", "Refuse changes of the membership that could cost the quorum.")
                                 .bool(now.strictReconfigCheck()))
-                .withLearnersMax(
-                        in.flag("max-learners", "Maximum number of learners, for additions that this member receives.")
-                                .number(now.learnersMax()))
+                .withAutopilot(autopilot(in, now.autopilot()));
+        Setting learners = in.flag(
+                "max-learners",
+                "Maximum number of learners, for additions that this member receives. The autopilot admits 16 unless this is set.");
+        int learnersMax = learners.number(now.learnersMax());
+        cluster = (learners.isGiven() ? cluster.withLearnersMax(learnersMax) : cluster)
                 .withDiscovery(discovery(in, now.discovery()));
         ConfigRules.refuseIf(
                 members.isGiven() && ConfigRules.sources(cluster.discovery()) > 0, ConfigRules.SEVERAL_SOURCES);
@@ -51,6 +55,18 @@ final class ClusterFlags {
             return cluster;
         }
         return cluster.withInitialMembers(Optional.of(InitialCluster.parse(text)));
+    }
+
+    private static AutopilotConfig autopilot(Declarations in, AutopilotConfig now) {
+        return now.withEnabled(in.flag(
+                                "autopilot",
+                                "Form the cluster, replace wiped members and free space without an operator. The members of `--initial-cluster` vote; other instances are learners.")
+                        .own()
+                        .bool(now.enabled()))
+                .withRemoveAfter(
+                        in.flag("autopilot-remove-after", "Time after which the autopilot removes a silent learner.")
+                                .own()
+                                .duration(now.removeAfter()));
     }
 
     private static DiscoverySettings discovery(Declarations in, DiscoverySettings now) {

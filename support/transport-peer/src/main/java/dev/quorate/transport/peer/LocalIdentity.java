@@ -122,7 +122,9 @@ public class LocalIdentity {
             return Optional.of(INCOMPATIBLE_VERSION);
         }
         if (!clusterId().equals(remote.clusterId())) {
-            warn("request cluster ID mismatch", remote);
+            if (identity.clusterId() != 0) { // an instance that waits to join is called by its former peers
+                warn("request cluster ID mismatch", remote);
+            }
             return Optional.of(CLUSTER_MISMATCH);
         }
         return Optional.empty();

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.log.Logs;
+import dev.quorate.server.audit.AuditLog;
+import java.util.Locale;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Reports what the autopilot has done: in the log, the audit log and the metrics.
+ *
+ * @param audit null if there is no audit log
+ */
+@API(status = API.Status.INTERNAL)
+public record Actions(Metrics metrics, @Nullable AuditLog audit) {
+    private static final Logger LOG = Logs.of(Actions.class);
+
+    /** The values of the label {@code action}, in lower case. */
+    public enum Kind {
+        FOUND,
+        ADD,
+        PROMOTE,
+        REMOVE,
+        SET_ASIDE,
+        DELETE_OLD_DATA
+    }
+
+    /** @param subject the member or revision that the action concerns */
+    public void report(Kind kind, String subject, String reason) {
+        String action = kind.name().toLowerCase(Locale.ROOT);
+        LOG.atInfo()
+                .addKeyValue("action", action)
+                .addKeyValue("subject", subject)
+                .addKeyValue("reason", reason)
+                .log("autopilot has acted");
+        metrics.counter(
+                        "quorate_autopilot_actions_total",
+                        "The total number of actions of the autopilot.",
+                        "action",
+                        action)
+                .add(1);
+        if (audit != null) {
+            audit.addAutopilotAction(action, subject, reason);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.membership.AutopilotDecision.Peer;
+import dev.quorate.raft.spi.MemberProgress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What a leader has heard from its members in one term. Not thread-safe. */
+final class Contacts {
+    final long term;
+    private final long leaderId;
+    private final long electionMillis;
+    private Map<Long, Contact> contacts = Map.of();
+    private long commitIndex; // at the previous sample
+
+    /** Both times are those of the first sample until something is known. */
+    private record Contact(boolean heard, long heardMillis, long behindMillis) {}
+
+    Contacts(long term, long leaderId, long electionMillis) {
+        this.term = term;
+        this.leaderId = leaderId;
+        this.electionMillis = electionMillis;
+    }
+
+    List<Peer> sample(List<Member> members, List<MemberProgress> progress, long commit, long now) {
+        Map<Long, Contact> next = new HashMap<>();
+        for (MemberProgress one : progress) {
+            Contact last = contacts.getOrDefault(one.memberId(), new Contact(false, now, now));
+            boolean active = one.active() || one.memberId() == leaderId;
+            boolean keepsUp = one.matchIndex() >= Math.max(1, commitIndex);
+            next.put(
+                    one.memberId(),
+                    new Contact(
+                            last.heard || active, active ? now : last.heardMillis, keepsUp ? last.behindMillis : now));
+        }
+        contacts = next;
+        commitIndex = commit;
+        return members.stream()
+                .map(member -> {
+                    Contact contact = next.getOrDefault(member.id(), new Contact(false, now, now));
+                    long silent = now - contact.heardMillis;
+                    return new Peer(
+                            member, contact.heard && silent < electionMillis, silent, now - contact.behindMillis);
+                })
+                .toList();
+    }
+}

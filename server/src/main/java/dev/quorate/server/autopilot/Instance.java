@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.model.Member;
+import dev.quorate.schema.MemberRecords;
+import java.util.List;
+import java.util.Objects;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record that binds a member id to a data directory. Instances also send it to each other. Immutable.
+ *
+ * @param self id, name and peer URLs, as a learner
+ * @param clusterId 0 in the stage {@code EMPTY}
+ * @param members the founders, or the members at the time of the join; in the answer of a member, the current ones
+ * @param founder whether the log begins with the entries that add {@code members}
+ * @param agreedSeeds the last list that all seeds have reported; empty if there is none
+ */
+@API(status = API.Status.INTERNAL)
+public record Instance(
+        Member self, Stage stage, long clusterId, List<Member> members, boolean founder, String agreedSeeds) {
+    /** How far an instance has come. The order is stored. */
+    public enum Stage {
+        /** Has never belonged to a cluster. */
+        EMPTY,
+        /** Is a founder, and waits until the others have stored the cluster too. */
+        FOUNDING,
+        /** May run Raft. */
+        MEMBER,
+        /** Was removed, and has a new id beside its old data. */
+        REJOINING
+    }
+
+    public long id() {
+        return self.id();
+    }
+
+    Instance in(Stage next, long cluster, List<Member> known, boolean founds) {
+        return new Instance(self, next, cluster, known, founds, agreedSeeds);
+    }
+
+    boolean lists(long id) {
+        return members.stream().anyMatch(member -> member.id() == id);
+    }
+
+    Bytes encode() {
+        return new ProtoWriter()
+                .bytes(1, MemberRecords.encode(self))
+                .varint(2, stage.ordinal())
+                .varint(3, clusterId)
+                .bytes(4, MemberRecords.encodeAll(members))
+                .bool(5, founder)
+                .string(6, agreedSeeds)
+                .toBytes();
+    }
+
+    /** Throws an unchecked exception if the bytes are no record. */
+    public static Instance decode(Bytes bytes) {
+        @Nullable Member self = null;
+        Stage stage = Stage.EMPTY;
+        long clusterId = 0;
+        List<Member> members = List.of();
+        boolean founder = false;
+        String agreedSeeds = "";
+        for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
+            switch (in.field()) {
+                case 1 -> self = MemberRecords.decode(in.bytes());
+                case 2 -> stage = Stage.values()[Math.toIntExact(in.varint())];
+                case 3 -> clusterId = in.varint();
+                case 4 -> members = MemberRecords.decodeList(in.bytes());
+                case 5 -> founder = in.bool();
+                case 6 -> agreedSeeds = in.string();
+                default -> in.skip();
+            }
+        }
+        return new Instance(Objects.requireNonNull(self), stage, clusterId, members, founder, agreedSeeds);
+    }
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCallException.Reason;
+import dev.quorate.server.autopilot.Instance.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Both sides of the call between instances, and the log of what this one waits for. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class Seeds {
+    private static final Logger LOG = Logs.of(Seeds.class);
+    private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Calls whatever instance is at a URL. */
+    @FunctionalInterface
+    public interface Network {
+        /** Returns the response; fails with a {@link PeerCallException}, at the latest after the timeout. */
+        CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos);
+    }
+
+    final Self self;
+    final Clock clock;
+    final ScheduledExecutorService timer;
+    private final Network network;
+    private final Consumer<String> waitListener;
+    private @Nullable Long logNanos; // of the next line; confined to the timer
+    private boolean logged;
+
+    /** @param waitListener receives what the instance waits for, after each round */
+    public Seeds(
+            Self self, Network network, Clock clock, ScheduledExecutorService timer, Consumer<String> waitListener) {
+        this.self = self;
+        this.network = network;
+        this.clock = clock;
+        this.timer = timer;
+        this.waitListener = waitListener;
+    }
+
+    public Self self() {
+        return self;
+    }
+
+    /** Asks all other seeds at once, and passes the result to a task on the timer. This is also the request to join. */
+    void survey(Consumer<Survey> then) {
+        Instance own = self.now();
+        Bytes request =
+                new Report(own, self.seeds().toString(), self.config().cluster().token(), false, "").encode();
+        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        self.seeds().members().forEach((name, urls) -> {
+            if (!name.equals(own.self().name())) {
+                calls.add(ask(urls, request)
+                        .thenApply(Report::decode)
+                        .whenComplete((answer, failure) -> add(survey, name, answer, failure))
+                        .toCompletableFuture());
+            }
+        });
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) -> timer.execute(() -> then.accept(survey)));
+    }
+
+    private CompletionStage<Bytes> ask(List<String> urls, Bytes request) {
+        CompletionStage<Bytes> first =
+                network.ask(urls.get(0), request, TimeUnit.MILLISECONDS.toNanos(2 * self.electionMillis()));
+        return urls.size() == 1 ? first : first.exceptionallyCompose(e -> ask(urls.subList(1, urls.size()), request));
+    }
+
+    private synchronized void add(Survey survey, String name, @Nullable Report answer, @Nullable Throwable failure) {
+        if (answer != null && answer.instance().self().name().equals(name)) {
+            survey.answers().put(name, answer);
+        } else if (answer != null) {
+            survey.silences()
+                    .put(name, "its URL leads to " + answer.instance().self().name());
+        } else if (failure != null) {
+            Throwable cause = EtcdException.causeOf(failure);
+            switch (cause instanceof PeerCallException known ? known.reason() : Reason.UNREACHABLE) {
+                case NOT_HANDLED -> survey.refusals().put(name, "runs without the autopilot");
+                case REFUSED ->
+                    survey.refusals()
+                            .put(name, "refuses: " + FailureText.of(cause).strip());
+                default -> survey.silences().put(name, FailureText.of(cause));
+            }
+        }
+    }
+
+    /** Serves a request from an instance with the same settings, and refuses all others. */
+    CompletionStage<Bytes> serve(Bytes request, Function<Instance, Report> answer) {
+        Report report;
+        try {
+            report = Report.decode(request);
+            MemberUrl.list(report.instance().self().peerUrls());
+        } catch (RuntimeException e) {
+            return refuse("the request is malformed");
+        }
+        if (!report.token().equals(self.config().cluster().token())) {
+            return refuse("it has another initial-cluster-token");
+        } else if (!report.seeds().equals(self.seeds().toString())) {
+            return refuse("it has another initial-cluster, " + self.seeds());
+        }
+        return CompletableFuture.completedFuture(answer.apply(report.instance()).encode());
+    }
+
+    private static CompletionStage<Bytes> refuse(String reason) {
+        return CompletableFuture.failedFuture(new PeerCallException(Reason.REFUSED, reason));
+    }
+
+    /** Reports a wait for the seeds of a survey. */
+    void waitFor(String goal, Survey survey) {
+        String remedy = "";
+        if (!survey.silences().isEmpty()) {
+            remedy = ". Start the seeds that do not answer; a StatefulSet needs podManagementPolicy: Parallel, and its"
+                    + " Service publishNotReadyAddresses: true";
+        } else if (survey.isComplete() && lacksMajority(survey)) {
+            remedy = ". A majority of the seeds has no data. Give them their directories back, or start a seed that"
+                    + " has data once with force-new-cluster, which loses the writes that this seed has missed";
+        }
+        waitFor(goal + ": " + survey.describe() + remedy);
+    }
+
+    private boolean lacksMajority(Survey survey) {
+        long members =
+                survey.instances().filter(seed -> seed.stage() == Stage.MEMBER).count()
+                        + (self.isSeed() && !self.isWaiting() ? 1 : 0);
+        return members > 0 && members <= self.seeds().members().size() / 2;
+    }
+
+    /** Reports a wait. It is logged after three election timeouts, and then every ten seconds. */
+    void waitFor(String text) {
+        waitListener.accept(text);
+        long now = clock.monotonicNanos();
+        if (logNanos == null) {
+            logNanos = now + Math.min(LOG_NANOS, TimeUnit.MILLISECONDS.toNanos(3 * self.electionMillis()));
+        } else if (now - logNanos >= 0) {
+            logNanos = now + LOG_NANOS;
+            logged = true;
+            LOG.atWarn()
+                    .addKeyValue("name", self.config().name())
+                    .addKeyValue("for", text)
+                    .log("autopilot waits");
+        }
+    }
+
+    void endWait() {
+        if (logged) {
+            LOG.atInfo().addKeyValue("name", self.config().name()).log("autopilot waits no longer");
+        }
+        logNanos = null;
+        logged = false;
+    }
+}

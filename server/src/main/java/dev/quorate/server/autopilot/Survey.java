@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.server.autopilot.Instance.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the other seeds have answered in one round. Each seed is in one of the maps, by its name.
+ *
+ * @param refusals why a seed that runs has other settings
+ * @param silences why a seed has not answered
+ */
+record Survey(
+        SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
+    Stream<Instance> instances() {
+        return answers.values().stream().map(Report::instance);
+    }
+
+    boolean isComplete() {
+        return refusals.isEmpty() && silences.isEmpty();
+    }
+
+    /** Returns whether a member of the cluster has said that the id of the asking instance was removed. */
+    boolean reportsRemovalOf(Instance asking) {
+        return answers.values().stream()
+                .anyMatch(answer -> answer.removed()
+                        && (asking.clusterId() == 0
+                                || asking.clusterId() == answer.instance().clusterId()));
+    }
+
+    /** Returns the failure of an instance that meets two clusters, its own included. */
+    Optional<AutopilotException> conflict(Instance asking) {
+        List<Instance> holders = Stream.concat(Stream.of(asking), instances())
+                .filter(instance -> instance.clusterId() != 0)
+                .toList();
+        if (holders.stream().map(Instance::clusterId).distinct().count() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(new AutopilotException("the instances have the data of different clusters: "
+                + holders.stream()
+                        .map(holder -> holder.self().name() + " has cluster id " + Long.toHexString(holder.clusterId()))
+                        .collect(Collectors.joining(", "))
+                + ". Nothing was changed; delete the data dirs of the cluster that is not wanted"));
+    }
+
+    /** Returns one phrase for each seed. */
+    String describe() {
+        SortedMap<String, String> all = new TreeMap<>(refusals);
+        silences.forEach((name, cause) -> all.put(name, "does not answer (" + cause + ")"));
+        answers.forEach((name, answer) -> all.put(name, describe(answer)));
+        return all.entrySet().stream()
+                .map(seed -> seed.getKey() + " " + seed.getValue())
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String describe(Report answer) {
+        Instance instance = answer.instance();
+        if (!answer.obstacle().isEmpty()) {
+            return "leads, but " + answer.obstacle();
+        } else if (instance.stage() != Stage.MEMBER) {
+            return switch (instance.stage()) {
+                case EMPTY -> "is empty";
+                case FOUNDING -> "is founding the cluster";
+                default -> "was removed and waits to join again";
+            };
+        }
+        return "is a member, and knows the voters "
+                + instance.members().stream()
+                        .filter(member -> !member.learner())
+                        .map(Member::name)
+                        .sorted()
+                        .toList();
+    }
+}

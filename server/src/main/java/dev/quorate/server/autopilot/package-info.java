@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/**
+ * Membership without an operator (ADR 0041).
+ *
+ * <p>Starting point: {@link dev.quorate.server.autopilot.Lobby} finds the cluster before Raft starts, and
+ * {@link dev.quorate.server.autopilot.Pilot} runs beside Raft. Only {@code Arrival} and {@code InstanceFolder} block or
+ * know files; the simulation replaces these two.
+ */
+@NullMarked
+package dev.quorate.server.autopilot;
+
+import org.jspecify.annotations.NullMarked;
