@@ -40,6 +40,7 @@ public final class QuorateBuilder {
     private Duration ttl = Duration.ofSeconds(10);
     private @Nullable Executor executor;
     private @Nullable Metrics metrics;
+    private @Nullable Duration startLimit;
 
     QuorateBuilder(Function<StoreOptions, Store> opener) {
         this.opener = opener;
@@ -155,7 +156,18 @@ public final class QuorateBuilder {
     }
 
     /**
+     * Limits how long {@link #open} waits for a {@code mem:} or {@code file:} member; by default there is no limit.
+     * When it has passed, {@code open} closes the member and throws an unchecked exception whose cause is a
+     * {@link java.util.concurrent.TimeoutException}. With the autopilot, its message names the missing instances.
+     */
+    public QuorateBuilder startLimit(Duration limit) {
+        startLimit = Arguments.positive(limit, "start limit");
+        return this;
+    }
+
+    /**
      * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
+     * With the autopilot, a new cluster waits for all seeds, and a seed waits until it votes.
      *
      * @return the store; the caller closes it
      * @throws IllegalArgumentException if the URL is malformed, or an option does not suit it
@@ -164,7 +176,7 @@ public final class QuorateBuilder {
         Scheduler scheduler = Scheduler.create();
         StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
         Store store = opener.apply(new StoreOptions(
-                user, password, followInterval, tls, Duration.ofNanos(limitNanos), scheduler, metrics));
+                user, password, followInterval, tls, Duration.ofNanos(limitNanos), scheduler, metrics, startLimit));
         return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

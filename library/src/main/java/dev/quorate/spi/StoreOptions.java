@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeLimit limit of a call
  * @param scheduler clock and timer of the client
  * @param metrics a further receiver of the measurements of the member that the URL starts
+ * @param startLimit limit of the wait for that member; null for none
  */
 @API(status = API.Status.INTERNAL)
 public record StoreOptions(
@@ -30,7 +31,8 @@ public record StoreOptions(
         Tls tls,
         Duration timeLimit,
         Scheduler scheduler,
-        @Nullable Metrics metrics) {
+        @Nullable Metrics metrics,
+        @Nullable Duration startLimit) {
     /**
      * Refuses the options that only a connection has.
      *
@@ -56,6 +58,9 @@ public record StoreOptions(
     public void requireNoOwnMember() {
         if (metrics != null) {
             throw new IllegalArgumentException("metrics have an effect only on mem: and file:, which start a member");
+        } else if (startLimit != null) {
+            throw new IllegalArgumentException(
+                    "a start limit has an effect only on mem: and file:, which start a member");
         }
     }
 

@@ -36,6 +36,7 @@ record QuorateProperties(
         @DefaultValue Ssl ssl,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration timeLimit,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
+        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration startLimit,
         @DefaultValue("locks/") String lockPrefix) {
 
     /** Binds the properties, also if the URL is a list. */
@@ -54,14 +55,21 @@ record QuorateProperties(
                 ? String.join(",", binder.bind("quorate.url", String[].class).get())
                 : bound.url;
         return new QuorateProperties(
-                url, bound.user, bound.password, bound.ssl, bound.timeLimit, bound.ttl, bound.lockPrefix);
+                url,
+                bound.user,
+                bound.password,
+                bound.ssl,
+                bound.timeLimit,
+                bound.ttl,
+                bound.startLimit,
+                bound.lockPrefix);
     }
 
     /** Returns the properties that {@link #open} uses, with unresolved placeholders, which may be random. */
     static Map<String, String> written(Environment environment) {
         Binder binder = new Binder(ConfigurationPropertySources.get(environment));
         return Stream.concat(
-                        Stream.of("url", "url[0]", "user", "password", "time-limit", "ttl"),
+                        Stream.of("url", "url[0]", "user", "password", "time-limit", "ttl", "start-limit"),
                         Stream.of("ssl.bundle", "ssl.trust-certificate", "ssl.certificate", "ssl.private-key"))
                 .map(name -> "quorate." + name)
                 .collect(Collectors.toMap(
@@ -102,6 +110,9 @@ record QuorateProperties(
         }
         if (ttl != null) {
             builder.ttl(ttl);
+        }
+        if (startLimit != null) {
+            builder.startLimit(startLimit);
         }
         if (ssl.bundle().isEmpty()) {
             ssl.addFiles(builder);
