@@ -25,6 +25,9 @@ public class LocalIdentity {
     /** Answer to a member that was removed from the cluster. */
     public static final String MEMBER_REMOVED = "the member has been permanently removed from the cluster";
 
+    /** Cluster id of an instance that waits to join. That it rejects members is no reason for a warning. */
+    public static final String NO_CLUSTER = "0";
+
     /** Version assumed for a member that sends no version: etcd before 2.1. */
     private static final String OLDEST_VERSION = "2.0.0";
 

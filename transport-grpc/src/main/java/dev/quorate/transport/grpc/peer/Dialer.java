@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.peer;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerUrl;
+import dev.quorate.transport.peer.LocalIdentity;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.net.ConnectException;
@@ -135,7 +136,7 @@ final class Dialer {
 
     private void warn(String text, PeerUrl url, Status status, Metadata trailers) {
         String reason = PeerStream.describe(status);
-        if (!reason.equals(lastError)) {
+        if (!reason.equals(lastError) && !LocalIdentity.NO_CLUSTER.equals(trailers.get(IdentityMetadata.CLUSTER))) {
             LOG.atWarn()
                     .addKeyValue("local-member-id", context.identity().memberId())
                     .addKeyValue("local-member-cluster-id", context.identity().clusterId())

@@ -172,7 +172,7 @@ final class StreamReader {
     }
 
     private void warnMismatch(HttpClientResponse response, String text) {
-        if (!text.equals(lastError)) {
+        if (!text.equals(lastError) && !LocalIdentity.NO_CLUSTER.equals(response.getHeader(IdentityHeaders.CLUSTER))) {
             LOG.atWarn()
                     .addKeyValue("local-member-id", identity.memberId())
                     .addKeyValue("local-member-cluster-id", identity.clusterId())
