@@ -6,7 +6,8 @@ import org.apiguardian.api.API;
 
 /**
  * Thrown when this member was removed from its cluster. The member shuts down and its data directory cannot be used
- * again. This is not a failure, so the process exits as after a regular shutdown.
+ * again. This is not a failure, so the process exits as after a regular shutdown. With the autopilot, the next start on
+ * the directory joins the cluster again, and the exit code is 1.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code stopWithDelay}.
  */
