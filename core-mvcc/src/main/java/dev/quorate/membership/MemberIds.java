@@ -18,7 +18,20 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class MemberIds {
+    /** The last four digits of a random id. */
+    private static final long RANDOM_MARK = 0xa070;
+
     private MemberIds() {}
+
+    /** Returns an id for the autopilot, from 47 random bits. It is positive, since Raft reserves the highest ids. */
+    public static long ofRandom(long bits) {
+        return (bits << 17 >>> 1) | RANDOM_MARK;
+    }
+
+    /** Returns whether an id has the form of {@link #ofRandom}, as one of 131,072 calculated ids has too. */
+    public static boolean isRandom(long id) {
+        return id == ofRandom(id >>> 16);
+    }
 
     /**
      * Calculates the id of a member of a new cluster.

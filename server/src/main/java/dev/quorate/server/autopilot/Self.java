@@ -4,6 +4,7 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.AutopilotDecision;
+import dev.quorate.membership.MemberIds;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
@@ -119,8 +120,7 @@ public final class Self {
     }
 
     long nextId() {
-        long id = random.getAsLong() >>> 1; // Raft reserves the highest ids
-        return id == 0 ? nextId() : id;
+        return MemberIds.ofRandom(random.getAsLong());
     }
 
     synchronized void enter(Stage stage, long clusterId, List<Member> members, boolean founder) {

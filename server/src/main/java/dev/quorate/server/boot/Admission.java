@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.membership.MemberIds;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.VersionDecision;
 import dev.quorate.raft.node.StoredLog;
@@ -18,7 +19,9 @@ import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.datadir.V2Entry;
 import dev.quorate.server.runtime.Environment;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,14 +46,16 @@ final class Admission {
 
     private final long self;
     private final int answersNeeded;
+    private final List<String> ownUrls;
     private final Peers peers;
     private final Environment environment;
     private final Set<Long> answered = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
-    private Admission(long self, int answersNeeded, Peers peers, Environment environment) {
+    private Admission(long self, int answersNeeded, List<String> ownUrls, Peers peers, Environment environment) {
         this.self = self;
         this.answersNeeded = answersNeeded;
+        this.ownUrls = ownUrls;
         this.peers = peers;
         this.environment = environment;
     }
@@ -59,13 +64,15 @@ final class Admission {
      * Asks the peers. A refusal fails the member.
      *
      * @param members the initial members; empty if this member has been in an election
+     * @param ownUrls peer URLs of this member
      * @return completes when the member may take part in Raft
      */
-    static CompletableFuture<Void> await(long self, Set<Long> members, Peers peers, Environment environment) {
+    static CompletableFuture<Void> await(
+            long self, Set<Long> members, List<String> ownUrls, Peers peers, Environment environment) {
         if (members.size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
-        Admission admission = new Admission(self, members.size() / 2, peers, environment);
+        Admission admission = new Admission(self, members.size() / 2, ownUrls, peers, environment);
         LOG.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(self))
                 .addKeyValue("peers-needed", admission.answersNeeded)
@@ -88,6 +95,23 @@ final class Admission {
                     + " directory is empty or new. Start it on its former directory, or restore it like its peers."
                     + " Otherwise remove the member from the cluster, add it again, delete what this start has written"
                     + " to the directory, and start it with initial-cluster-state=existing");
+        }
+    }
+
+    /**
+     * Refuses a member with a derived id whose URL belongs to a cluster with random ids. Any other cluster with that
+     * URL has another token, and is ignored as in etcd.
+     *
+     * @throws BootException if one of the members has a random id, and another id has a URL of this member
+     */
+    static void refuseIfAutopilotHas(long id, List<String> ownUrls, List<Member> members) {
+        if (members.stream().anyMatch(member -> MemberIds.isRandom(member.id()))
+                && members.stream()
+                        .anyMatch(member -> member.id() != id && !Collections.disjoint(member.peerUrls(), ownUrls))) {
+            throw new BootException("the peer URL " + ownUrls.get(0) + " belongs to a running cluster that has used the"
+                    + " autopilot, but the data directory is empty or new. Start this member on its former directory."
+                    + " Otherwise delete what this start has written to the directory, and turn the autopilot on for"
+                    + " all members, or replace the member with \"member remove\" and \"member add\"");
         }
     }
 
@@ -153,9 +177,14 @@ final class Admission {
         }
         peers.calls()
                 .call(peer, PeerCallNames.MEMBERS, Bytes.EMPTY, RemoteMembers.REQUIRED_TIMEOUT_NANOS)
-                .thenApply(MemberRecords::startedIds)
+                .thenApply(answer -> {
+                    refuseIfAutopilotHas(self, ownUrls, MemberRecords.decodeList(answer));
+                    return MemberRecords.startedIds(answer);
+                })
                 .whenComplete((started, failure) -> {
-                    if (failure == null && started.contains(self)) {
+                    if (failure != null && EtcdException.causeOf(failure) instanceof BootException refusal) {
+                        later(0, () -> refuse(refusal));
+                    } else if (failure == null && started.contains(self)) {
                         later(0, () -> decide(peer, started));
                     } else {
                         later(SUCCESSOR_MILLIS, () -> askSuccessor(peer));
@@ -171,13 +200,18 @@ final class Admission {
         try {
             refuseIfStarted(self, started);
         } catch (BootException refusal) {
-            admitted.completeExceptionally(refusal);
-            environment.faults().fail(refusal);
+            refuse(refusal);
             return;
         }
         answered.add(peer);
         if (answered.size() >= answersNeeded) {
             admitted.complete(null);
+        }
+    }
+
+    private void refuse(BootException refusal) {
+        if (admitted.completeExceptionally(refusal)) {
+            environment.faults().fail(refusal);
         }
     }
 

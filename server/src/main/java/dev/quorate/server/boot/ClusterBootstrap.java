@@ -88,6 +88,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     private void checkIsNew(MemberConfig config, RemoteMembers.Found found) {
         Admission.refuseIfStarted(identity.memberId(), found.started());
         List<String> ownUrls = byName(known, config.name()).peerUrls();
+        Admission.refuseIfAutopilotHas(identity.memberId(), ownUrls, found.members());
         for (Member member : found.members()) {
             if (found.clusterId() == identity.clusterId()
                     && member.id() != identity.memberId()

@@ -81,7 +81,8 @@ import org.slf4j.Logger;
  * launch ──► ports reserved ──► peer port open, Raft runs ──► leader elected, name published ──► client ports open: ready
  * </pre>
  *
- * <p>A member of a cluster becomes ready when a majority runs. It waits for that without a time limit.
+ * <p>A member of a cluster becomes ready when a majority runs. It waits for that without a time limit. With the
+ * autopilot, an instance without data already waits in {@code launch}, until it has a cluster.
  *
  * <p>Thread-safe.
  */
@@ -390,6 +391,8 @@ public final class RunningMember implements AutoCloseable {
                 () -> DataDir.open(data, null)::close,
                 () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent())) {
             Self self = new Self(config, folder, new SecureRandom()::nextLong);
+            waits.setAwaited(
+                    "the seeds " + String.join(", ", config.seeds().members().keySet()));
             Seeds seeds = new Seeds(self, remote::askAutopilot, clock, threads.timer(), waits::setAwaited);
             Arrival.await(
                     seeds,
@@ -399,6 +402,7 @@ public final class RunningMember implements AutoCloseable {
                         return port.apply(id);
                     },
                     waits);
+            waits.setAwaited("");
             steps.completed("find cluster");
             return seeds;
         }
@@ -556,6 +560,7 @@ public final class RunningMember implements AutoCloseable {
             CompletableFuture<Void> admission = Admission.await(
                     stored.identity().memberId(),
                     start.membersBeforeFirstElection(),
+                    config.peers().advertiseUrls(),
                     ports.peers(),
                     ports.environment());
             LogLimits limits = StoredMember.logLimits(config, memory);

@@ -81,6 +81,13 @@ public final class ConfigRules {
                                 + ", but this instance has --name=" + config.name()
                                 + " and --initial-advertise-peer-urls=" + String.join(",", own)
                                 + "; name and URLs must both be those of a seed, or both differ"));
+        boolean remoteSeeds = seeds.members().values().stream()
+                .flatMap(List::stream)
+                .noneMatch(url -> MemberUrl.parse(url).host().matches("localhost|127\\..*|::1"));
+        refuseIf(
+                remoteSeeds && own.equals(PeerConfig.DEFAULTS.advertiseUrls()),
+                "--name=" + config.name() + " is not in --initial-cluster: correct the name, or give this learner"
+                        + " --initial-advertise-peer-urls at which the seeds reach it");
         boolean alone = seeds.members().keySet().equals(Set.of(config.name()));
         refuseIf(
                 !alone && config.peers().listenUrls().isEmpty(),
