@@ -45,7 +45,11 @@ class SettingsTest {
             if (!ours.isKeyOnly() && !ours.name().equals("listen-client-urls")) { // which needs a second flag
                 Settings settings =
                         of(CommandLine.ofServer(flags, List.of("--" + etcd.flag() + "=" + etcd.fallback())), Map.of());
-                assertThat(settings.member().config()).isEqualTo(defaults);
+                // Only a given limit of learners also binds the autopilot.
+                MemberConfig expected = ours.name().equals("max-learners")
+                        ? defaults.withCluster(cluster -> cluster.withLearnersMax(cluster.learnersMax()))
+                        : defaults;
+                assertThat(settings.member().config()).isEqualTo(expected);
                 assertThat(settings.process()).isEqualTo(of(Map.of(), Map.of()).process());
             }
         });
