@@ -18,19 +18,19 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class MemberIds {
-    /** The last four digits of a random id. */
-    private static final long RANDOM_MARK = 0xa070;
+    /** Four digits of a random id. They are not the last four, which keep the request ids of members apart. */
+    private static final long RANDOM_MARK = 0xa070_0000L;
 
     private MemberIds() {}
 
     /** Returns an id for the autopilot, from 47 random bits. It is positive, since Raft reserves the highest ids. */
     public static long ofRandom(long bits) {
-        return (bits << 17 >>> 1) | RANDOM_MARK;
+        return (bits & 0x7fff_ffff_0000_ffffL) | RANDOM_MARK;
     }
 
     /** Returns whether an id has the form of {@link #ofRandom}, as one of 131,072 calculated ids has too. */
     public static boolean isRandom(long id) {
-        return id == ofRandom(id >>> 16);
+        return id == ofRandom(id);
     }
 
     /**
