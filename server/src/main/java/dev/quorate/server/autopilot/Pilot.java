@@ -93,7 +93,9 @@ public final class Pilot {
             return;
         }
         leading.tick();
-        if (replication.consensus().status().leaderId() == 0) {
+        long leader = replication.consensus().status().leaderId();
+        // A learner never campaigns, so it keeps the id of a leader that is gone.
+        if (leader != own.id() && (leader == 0 || peers.transport().connectedNanos(leader) < 0)) {
             if (++leaderlessTicks % TICKS_PER_ELECTION == 0 && !asking) {
                 asking = true;
                 seeds.survey(this::lookForCluster);

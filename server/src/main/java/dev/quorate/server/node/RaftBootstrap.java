@@ -86,6 +86,16 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
         return new RaftBootstrap(new StoredLog(state, content.snapshot(), entries), forced);
     }
 
+    /** Adds the entries of the initial members that a torn first write has left out. They must not run without them. */
+    public RaftBootstrap completedWith(List<Member> initialMembers) {
+        long commit = log.state().commit();
+        if (commit >= initialMembers.size()) {
+            return this;
+        }
+        RaftBootstrap whole = of(initialMembers);
+        return new RaftBootstrap(whole.log, whole.bootstrap.subList((int) commit, initialMembers.size()));
+    }
+
     /**
      * Returns the initial members if the log has only the entries that create a cluster, and otherwise none. These
      * entries have term 1; a member is in a later term from its first vote or leader on.
