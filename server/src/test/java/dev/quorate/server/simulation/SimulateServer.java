@@ -20,6 +20,12 @@ public final class SimulateServer {
     }
 
     private static String run(String profile, long seed, int events) {
+        if (profile.equals("autopilot")) {
+            try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
+                simulation.run(events);
+                return simulation.summary();
+            }
+        }
         try (ServerSimulation simulation =
                 profile.equals("recipes") ? ServerSimulation.withRecipes(seed) : new ServerSimulation(seed)) {
             simulation.run(events);

@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Faults of directories, processes, settings and the network. Many follow a step of a founding or a join closely. */
+final class AutopilotFaults {
+    private final AutopilotSimulation world;
+    private final List<Pod> pods;
+    private final int seeds;
+    private final boolean keepsMajority; // otherwise most runs would soon have nothing left to repair
+    private final int stepsApart;
+    private final int storesApart;
+    private @Nullable Pod target;
+    private long targetMillis;
+    private long healMillis;
+
+    AutopilotFaults(AutopilotSimulation world, int seeds) {
+        this.world = world;
+        this.seeds = seeds;
+        pods = world.pods;
+        keepsMajority = world.dice(3) > 0;
+        stepsApart = 40 + world.dice(160);
+        storesApart = 2 + world.dice(8);
+        if (world.dice(3) == 0) {
+            delay();
+        }
+    }
+
+    /** Called when a process has changed its record. */
+    void aimAt(InstanceProcess process) {
+        if (target == null && world.dice(storesApart) == 0) {
+            target = world.dice(2) == 0 ? process.pod : anyPod();
+            targetMillis = world.millis() + world.dice(world.dice(2) == 0 ? 30 : ELECTION_MILLIS);
+        }
+    }
+
+    void step() {
+        if (world.millis() >= healMillis) {
+            world.network.heal();
+        }
+        for (Pod pod : List.copyOf(pods)) {
+            if (world.millis() >= pod.repairMillis) {
+                repair(pod);
+            }
+        }
+        Pod aimed = target;
+        if (aimed != null && world.millis() >= targetMillis) {
+            target = null;
+            strike(aimed);
+        } else if (world.dice(stepsApart) == 0) {
+            strike(anyPod());
+        }
+    }
+
+    /** Ends all faults. Lost directories stay lost. */
+    void end() {
+        world.network.heal();
+        for (Pod pod : List.copyOf(pods)) {
+            repair(pod);
+            pod.startMillis = 0;
+            if (pod.process != null) {
+                pod.process.crashIn(0);
+            }
+        }
+    }
+
+    private void repair(Pod pod) {
+        pod.repairMillis = Long.MAX_VALUE;
+        if (pod.surplus) {
+            world.kill(pod);
+            pods.remove(pod);
+        } else if (!pod.hasSoundDirectory()) {
+            world.wipe(pod);
+        }
+        if (!pod.token.equals(Pod.TOKEN)) {
+            world.kill(pod);
+            pod.token = Pod.TOKEN;
+        }
+    }
+
+    private Pod anyPod() {
+        return pods.get(world.dice(pods.size()));
+    }
+
+    private long later() {
+        return world.millis() + ELECTION_MILLIS + world.dice(10 * ELECTION_MILLIS);
+    }
+
+    private void strike(Pod pod) {
+        int dice = world.dice(20);
+        if (dice < 2) {
+            world.kill(pod);
+            world.count(Kind.KILL);
+        } else if (dice < 4 && pod.process != null) {
+            pod.process.crashIn(1 + world.dice(6));
+        } else if (dice < 8) {
+            partition(pod);
+        } else if (dice < 10) {
+            delay();
+        } else if (pod.surplus || pod.repairMillis != Long.MAX_VALUE) {
+            return;
+        } else if (dice < 12) {
+            startTwice(pod);
+        } else if (dice == 12 && !keepsMajority) {
+            wipeAllButOne();
+        } else if (!keepsMajority || isDispensable(pod)) {
+            loseDirectory(pod);
+        }
+    }
+
+    private boolean isDispensable(Pod pod) {
+        return seeds == 1
+                ? !pod.seed
+                : pods.stream()
+                        .filter(other -> other.seed && !other.surplus && other.directory.clusterId() != 0)
+                        .allMatch(other ->
+                                world.hasMajority(world.rules.cluster(other.directory.clusterId()), Set.of(pod)));
+    }
+
+    private void partition(Pod pod) {
+        int shape = world.dice(5);
+        for (Pod other : pods) {
+            if (other != pod && shape < 4) { // in both directions, or in one
+                if (shape != 0) {
+                    world.network.cut(pod, other);
+                }
+                if (shape != 1) {
+                    world.network.cut(other, pod);
+                }
+            } else if (other != pod) {
+                Pod any = anyPod();
+                if (any != other) {
+                    world.network.cut(other, any);
+                }
+            }
+        }
+        healMillis = later();
+        world.count(Kind.PARTITION);
+    }
+
+    private void delay() {
+        world.network.delay(5 + world.dice(50));
+        healMillis = later();
+        world.count(Kind.DELAY);
+    }
+
+    /** The second process of a seed has the same URL, which still leads to the first one. */
+    private void startTwice(Pod pod) {
+        if (pod.seed && seeds == 1) {
+            return; // it would start afresh
+        }
+        Pod twin = world.addPod(pod.name, pod.seed ? pod.url : "http://twin-" + world.millis() + ":2380", pod.seed);
+        twin.surplus = true;
+        twin.repairMillis = later();
+        if (!pod.seed) {
+            world.network.route(twin);
+        }
+        world.count(Kind.NAME_TWICE);
+    }
+
+    /** The survivor is one that knows least. */
+    private void wipeAllButOne() {
+        List<Pod> all = pods.stream().filter(pod -> pod.seed && !pod.surplus).toList();
+        Pod survivor = all.stream()
+                .min(Comparator.comparingLong(pod -> pod.process == null ? 0 : pod.process.appliedIndex))
+                .orElseThrow();
+        all.stream().filter(pod -> pod != survivor).forEach(world::wipe);
+        world.count(Kind.WIPE_OF_ALL_BUT_ONE);
+    }
+
+    private void loseDirectory(Pod pod) {
+        int dice = world.dice(10);
+        if (dice == 0) { // its process goes on, like that of a pod on a node that is cut off
+            world.network.route(world.addPod(pod.name, pod.url, pod.seed));
+            pod.surplus = true;
+            pod.repairMillis = later();
+            world.count(Kind.ADDRESS_MOVED);
+            return;
+        }
+        InstanceDirectory source = anyPod().directory;
+        world.wipe(pod);
+        if (dice == 1 && source.record != null && !source.damaged && !source.owner.equals(pod.identity())) {
+            pod.directory = source.copy();
+            world.count(Kind.CLONE);
+        } else if (dice == 2) {
+            pod.directory.record = Bytes.utf8("\ndamaged");
+            pod.directory.damaged = true;
+            world.count(Kind.DAMAGE);
+        } else if (dice == 3 && (seeds > 1 || !pod.seed)) {
+            pod.token = "wrong-" + pod.number;
+            world.count(Kind.WRONG_TOKEN);
+        } else {
+            world.count(Kind.WIPE);
+            return;
+        }
+        pod.repairMillis = later();
+    }
+}

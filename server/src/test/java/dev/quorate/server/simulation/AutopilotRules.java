@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.raft.simulation.Rules;
+import dev.quorate.raft.simulation.Violation;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.MessageType;
+import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.Report;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import dev.quorate.server.simulation.ClusterHistory.Write;
+import dev.quorate.server.simulation.InstanceDirectory.Data;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The seven rules of the autopilot (ADR 0041). They are checked at each event that could break one, and use only what
+ * directories, logs, the network and clients show. No hash map or set here is iterated.
+ */
+final class AutopilotRules implements Rules {
+    private static final String ONE_DIRECTORY = "a member id belongs to one directory";
+    private static final String NO_LOSS = "no confirmed write is lost";
+    private static final String ONE_HISTORY = "no second history is served";
+    private static final String FOUNDING = "only the first seed founds, after all others have answered empty";
+    private static final String ONE_CHANGE = "one change at a time, decided by the leader";
+
+    /** The autopilot waits three election timeouts; clocks drift, and it samples the contact. */
+    private static final int WAIT_MILLIS = ELECTION_MILLIS * 5 / 2;
+
+    private final ServerRules first = new ServerRules();
+    private final List<Pod> pods;
+    private final LongSupplier millis;
+    private final Consumer<Kind> tally;
+    private final Map<Long, InstanceDirectory> directories = new HashMap<>(); // by member id
+    private final Map<Long, Data> logs = new HashMap<>(); // by member id
+    private final Map<Long, ClusterHistory> clusters = new HashMap<>();
+    private final List<ClusterHistory> served = new ArrayList<>();
+    private final Map<InstanceProcess, Set<Long>> emptyAnswers = new HashMap<>();
+    private final Map<InstanceProcess, Term> terms = new HashMap<>();
+    private boolean closed; // authentication is enabled, and no instance has a certificate
+
+    private record Term(long number, long startMillis, Map<Long, Contact> contacts) {}
+
+    /** Responses that a leader has received from one member. A run of them has no gap of two heartbeats. */
+    private static final class Contact {
+        long runMillis;
+        long lastMillis = -ELECTION_MILLIS;
+        long steadyMillis = -WAIT_MILLIS; // end of the last run that a leader cannot overlook
+    }
+
+    AutopilotRules(List<Pod> pods, LongSupplier millis, Consumer<Kind> tally) {
+        this.pods = pods;
+        this.millis = millis;
+        this.tally = tally;
+    }
+
+    @Override
+    public Violation violated(String rule, Object... values) {
+        return first.violated(rule, List.of(values), "at " + millis.getAsLong() + " ms", pods.toString());
+    }
+
+    /** Throws the first violation, if there is one. */
+    void check() {
+        first.check();
+    }
+
+    ClusterHistory cluster(long id) {
+        return Objects.requireNonNull(clusters.get(id));
+    }
+
+    void authenticationEnabled() {
+        closed = true;
+    }
+
+    // ---------------------------------------------------------------- directories
+
+    void opened(InstanceProcess process) {
+        require(process.pod.hasSoundDirectory(), ONE_DIRECTORY, "a cloned or damaged one is used", process);
+        process.directory.hadToken |= process.pod.token.equals(Pod.TOKEN);
+    }
+
+    void stores(InstanceProcess process, Instance next) {
+        InstanceDirectory directory = process.directory;
+        require(directories.computeIfAbsent(next.id(), id -> directory) == directory, ONE_DIRECTORY, process);
+        boolean keepsCluster = directory.clusterId() == 0 || directory.clusterId() == next.clusterId();
+        require(keepsCluster, "a directory never changes its cluster", process, next);
+        if (next.clusterId() != 0 && !clusters.containsKey(next.clusterId())) {
+            List<String> seeds = pods.stream()
+                    .filter(pod -> pod.seed)
+                    .map(pod -> pod.name)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            List<String> names =
+                    next.members().stream().map(Member::name).sorted().toList();
+            require(process.pod.name.equals(seeds.get(0)) && names.equals(seeds), FOUNDING, process, next);
+            require(directory.isEmpty(), FOUNDING, process);
+            Set<Long> empty = emptyAnswers.getOrDefault(process, Set.of());
+            for (Member founder : next.members()) {
+                require(founder.id() == next.id() || empty.contains(founder.id()), FOUNDING, process, founder);
+                requireToken(founder.id());
+            }
+            clusters.put(next.clusterId(), new ClusterHistory(clusters.size(), next.clusterId(), next.members()));
+            tally.accept(Kind.FOUNDED);
+        }
+    }
+
+    void startsRaft(InstanceProcess process, Data data) {
+        require(directories.get(data.memberId()) == process.directory, ONE_DIRECTORY, process);
+        require(logs.computeIfAbsent(data.memberId(), id -> data).equals(data), "a member id has one log", process);
+    }
+
+    void setsAside(InstanceProcess process) {
+        InstanceDirectory directory = process.directory;
+        Data old = Objects.requireNonNull(directory.data);
+        ClusterHistory cluster = cluster(old.clusterId());
+        require(
+                cluster.admittedAt.containsKey(directory.memberId())
+                        && !cluster.members().containsKey(old.memberId()),
+                "data is set aside only after its cluster has accepted the new learner",
+                process);
+        tally.accept(Kind.SET_ASIDE);
+    }
+
+    void deletesAside(InstanceProcess process) {
+        Long admitted = process.clusterId == 0
+                ? null
+                : cluster(process.clusterId).admittedAt.get(process.directory.memberId());
+        require(
+                admitted != null && process.appliedIndex >= admitted,
+                "old data is deleted only when the new learner has caught up",
+                process);
+        tally.accept(Kind.OLD_DATA_DELETED);
+    }
+
+    void isReady(InstanceProcess process) {
+        long id = process.directory.memberId();
+        Map<Long, Member> known = cluster(process.clusterId).membersBefore(process.appliedIndex + 1);
+        Member own = known.get(id);
+        require(own == null || !process.pod.seed || !own.learner(), "a seed is ready only when it votes", process);
+    }
+
+    // ---------------------------------------------------------------- network
+
+    /** Called when an instance sends its record. */
+    Instance tells(InstanceProcess process, Bytes report) {
+        Instance told = Report.decode(report).instance();
+        require(directories.get(told.id()) == process.directory, "an id is stored before it is sent", process);
+        require(told.stage() != Stage.EMPTY || process.directory.isEmpty(), FOUNDING, "it is not empty", process);
+        return told;
+    }
+
+    /** Called when an instance answers. Returns what to run if the answer arrives in time. */
+    Runnable answers(InstanceProcess process, Bytes report, InstanceProcess asking) {
+        Instance told = tells(process, report);
+        return () -> {
+            if (told.stage() == Stage.EMPTY) {
+                emptyAnswers.computeIfAbsent(asking, none -> new HashSet<>()).add(told.id());
+            }
+        };
+    }
+
+    void sends(InstanceProcess process, Message message) {
+        boolean forwardsChange = message.type() == MessageType.PROPOSE
+                && message.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL);
+        require(!forwardsChange, ONE_CHANGE, process);
+    }
+
+    void receives(InstanceProcess process, Message message) {
+        Term term = terms.get(process);
+        boolean response =
+                message.type() == MessageType.HEARTBEAT_RESPONSE || message.type() == MessageType.APPEND_RESPONSE;
+        if (term != null && response && message.term() == term.number) {
+            Contact contact = term.contacts.computeIfAbsent(message.from(), id -> new Contact());
+            long now = millis.getAsLong();
+            if (now - contact.lastMillis >= ELECTION_MILLIS / 5) {
+                contact.runMillis = now;
+            } else if (now - contact.runMillis >= ELECTION_MILLIS * 4 / 5) {
+                contact.steadyMillis = now;
+            }
+            contact.lastMillis = now;
+        }
+    }
+
+    // ---------------------------------------------------------------- logs
+
+    /** Called after each event of a process that runs Raft. */
+    void hasStatus(InstanceProcess process, ConsensusStatus status) {
+        Term term = terms.get(process);
+        if (status.isLeader() && (term == null || term.number != status.term())) {
+            terms.put(process, new Term(status.term(), millis.getAsLong(), new HashMap<>()));
+        }
+    }
+
+    /** Returns the rules for the log of a process. */
+    Rules ofLog(InstanceProcess process) {
+        return new Rules() {
+            @Override
+            public Violation violated(String rule, Object... values) {
+                return AutopilotRules.this.violated(rule, values);
+            }
+
+            @Override
+            public void written(Entry entry, long termBefore) {
+                Term term = terms.get(process);
+                if (entry.type() != EntryType.NORMAL && term != null && term.number == entry.term()) {
+                    proposes(process, term, entry);
+                }
+            }
+        };
+    }
+
+    private void proposes(InstanceProcess leader, Term term, Entry entry) {
+        Data data = Objects.requireNonNull(leader.directory.data);
+        boolean pending = data.log().entries().stream()
+                .anyMatch(other -> other.type() != EntryType.NORMAL && other.index() > leader.appliedIndex);
+        require(!pending, ONE_CHANGE, leader);
+        ConfChange change = ConfChange.decode(entry.data());
+        long now = millis.getAsLong();
+        Map<Long, Member> next = ClusterHistory.after(cluster(leader.clusterId).membersBefore(entry.index()), change);
+        boolean majority = ClusterHistory.hasMajority(next.values(), id -> {
+            Contact contact = term.contacts.get(id);
+            return id == data.memberId() || (contact != null && now - contact.lastMillis < WAIT_MILLIS);
+        });
+        require(majority, "a change leaves a majority of the voters in contact", leader, change);
+        if (change.type() == ConfChange.Type.ADD_LEARNER_NODE) {
+            require(!closed, "with authentication, a join needs a certificate", change);
+            return;
+        }
+        Contact subject = term.contacts.get(change.nodeId());
+        boolean steady =
+                change.nodeId() == data.memberId() || (subject != null && now - subject.steadyMillis < WAIT_MILLIS);
+        require(!steady || next.containsKey(change.nodeId()), "a member in contact is never replaced", leader, change);
+        require(now - term.startMillis >= WAIT_MILLIS, "a new leader starts all waiting times again", leader, change);
+    }
+
+    void applies(InstanceProcess process, Entry entry) {
+        ClusterHistory cluster = cluster(process.clusterId);
+        Entry known = cluster.applied.putIfAbsent(entry.index(), entry);
+        if (known != null) {
+            require(known.term() == entry.term() && known.data().equals(entry.data()), ONE_HISTORY, process, entry);
+        } else if (entry.type() != EntryType.NORMAL && entry.index() > cluster.founders.size()) {
+            change(cluster, entry.index(), ConfChange.decode(entry.data()));
+        }
+    }
+
+    private void change(ClusterHistory cluster, long index, ConfChange change) {
+        long id = change.nodeId();
+        Member before = cluster.members().get(id);
+        Map<Long, Member> next = ClusterHistory.after(cluster.members(), change);
+        cluster.configurations.put(index, next);
+        if (change.type() == ConfChange.Type.ADD_LEARNER_NODE) {
+            requireToken(id);
+            require(before == null && cluster.admittedAt.put(id, index) == null, "an id joins once", change);
+            long names = next.values().stream().map(Member::name).distinct().count();
+            require(names == next.size(), "a name belongs to one member", next);
+            tally.accept(Kind.ADMITTED);
+        } else if (before == null) {
+            throw violated(ONE_CHANGE, "it concerns no member", change);
+        } else if (change.type() == ConfChange.Type.REMOVE_NODE) {
+            tally.accept(before.learner() ? Kind.LEARNER_REMOVED : Kind.VOTER_REPLACED);
+        } else {
+            require(
+                    pods.stream().anyMatch(pod -> pod.seed && pod.name.equals(before.name())),
+                    "only seeds vote",
+                    before);
+            tally.accept(Kind.PROMOTED);
+        }
+    }
+
+    private void requireToken(long id) {
+        InstanceDirectory directory = directories.get(id);
+        require(directory != null && directory.hadToken, "a join needs the token of the cluster", Long.toHexString(id));
+    }
+
+    // ---------------------------------------------------------------- clients
+
+    /** @param floor highest revision of all responses before the request */
+    void wrote(InstanceProcess process, Bytes key, long floor, ResponseHeader header) {
+        require(header.revision() > floor, NO_LOSS, process, header);
+        serves(process, header).confirmed.add(new Write(key, header.revision()));
+        tally.accept(Kind.WRITE);
+    }
+
+    /** @param writes number of writes that were confirmed before the request */
+    void read(InstanceProcess process, int writes, RangeResponse all) {
+        Map<Bytes, Long> found = new HashMap<>();
+        for (KeyValue row : all.kvs()) {
+            found.put(row.key(), row.createRevision());
+        }
+        for (Write write : serves(process, all.header()).confirmed.subList(0, writes)) {
+            require(Objects.equals(found.get(write.key()), write.revision()), NO_LOSS, process, write);
+        }
+    }
+
+    /** A new cluster may serve only when no seed has the directory with which it has belonged to an earlier one. */
+    private ClusterHistory serves(InstanceProcess process, ResponseHeader header) {
+        ClusterHistory cluster = cluster(header.clusterId());
+        cluster.revision = Math.max(cluster.revision, header.revision());
+        if (!served.contains(cluster)) {
+            for (ClusterHistory other : served) {
+                Pod survivor = survivorOf(other.number < cluster.number ? other : cluster);
+                require(survivor == null, ONE_HISTORY, process, "survivor " + survivor);
+            }
+            if (!served.isEmpty()) {
+                tally.accept(Kind.STARTED_AFRESH);
+            }
+            served.add(cluster);
+        }
+        return cluster;
+    }
+
+    private @Nullable Pod survivorOf(ClusterHistory cluster) {
+        return pods.stream()
+                .filter(pod -> pod.seed && !pod.surplus)
+                .filter(pod -> pod.directory.clusterId() == cluster.id
+                        || cluster.founders.stream().anyMatch(founder -> founder.id() == pod.directory.memberId()))
+                .findFirst()
+                .orElse(null);
+    }
+}

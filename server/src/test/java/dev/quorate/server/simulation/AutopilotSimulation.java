@@ -1,0 +1,427 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.model.AuthUserAddRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.node.LogLimits;
+import dev.quorate.raft.simulation.Chance;
+import dev.quorate.raft.simulation.SimulatedDisk;
+import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.autopilot.AutopilotException;
+import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.simulation.InstanceDirectory.Data;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Deterministic simulation of instances with the autopilot, on one thread and from one seed. They found, join and
+ * repair a cluster under writes and {@link AutopilotFaults}, while {@link AutopilotRules} watch.
+ *
+ * <p>When the faults have ended, a cluster whose majority has survived must become whole without an operator.
+ */
+final class AutopilotSimulation implements Chance, AutoCloseable {
+    static final int ELECTION_MILLIS = 500;
+    private static final int STEP_MILLIS = 10;
+    private static final int REMOVE_AFTER_MILLIS = 6 * ELECTION_MILLIS;
+    private static final int PATIENCE_MILLIS = 10 * ELECTION_MILLIS; // for a cluster that cannot recover
+    private static final int RECOVERY_MILLIS = 100 * ELECTION_MILLIS;
+    private static final int[] SEED_COUNTS = {1, 2, 3, 3, 3, 3, 5, 5};
+    private static final Bytes PREFIX = Bytes.utf8("k");
+
+    /** Faults and outcomes. Their counts show that the rules had something to check. */
+    enum Kind {
+        KILL,
+        KILL_AT_WRITE,
+        WIPE,
+        WIPE_OF_ALL_BUT_ONE,
+        CLONE,
+        DAMAGE,
+        NAME_TWICE,
+        ADDRESS_MOVED,
+        WRONG_TOKEN,
+        PARTITION,
+        DELAY,
+        FOUNDED,
+        STARTED_AFRESH,
+        ADMITTED,
+        PROMOTED,
+        VOTER_REPLACED,
+        LEARNER_REMOVED,
+        STOPPED_AS_REMOVED,
+        SET_ASIDE,
+        OLD_DATA_DELETED,
+        DIRECTORY_REFUSED,
+        OTHER_CLUSTER_MET,
+        JOIN_WITHOUT_CERTIFICATE,
+        SNAPSHOT,
+        WRITE,
+        ENDED_WHOLE,
+        ENDED_WAITING
+    }
+
+    final List<Pod> pods = new ArrayList<>();
+    final AutopilotRules rules = new AutopilotRules(pods, this::millis, this::count);
+    final UrlNetwork network = new UrlNetwork(this, this::millis, rules);
+    final LogLimits limits;
+    private final Random random;
+    private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+    private final InitialCluster seeds;
+    private final AutopilotFaults faults;
+    private final Path folder;
+    private long millis;
+    private long events;
+    private int numbers; // of pods, folders and keys
+    private boolean quiet; // the faults have ended
+    private long hash = 1125899906842597L;
+
+    AutopilotSimulation(long seed) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L); // the first numbers of neighbouring seeds are alike
+        try {
+            folder = Files.createTempDirectory("quorate-simulation");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        limits = LogLimits.of(dice(4) == 0 ? 20 : 10_000, 10, 1L << 30);
+        int voters = SEED_COUNTS[dice(SEED_COUNTS.length)];
+        int all = voters + dice(3);
+        for (int i = 0; i < all; i++) {
+            network.route(addPod("app-" + i, "http://app-" + i + ":2380", i < voters));
+        }
+        seeds = InitialCluster.parse(
+                pods.stream().limit(voters).map(Pod::identity).collect(Collectors.joining(",")));
+        faults = new AutopilotFaults(this, voters);
+    }
+
+    Pod addPod(String name, String url, boolean seed) {
+        int drift = dice(2 * MemberClock.DRIFT_PER_MILLE_MAX + 1) - MemberClock.DRIFT_PER_MILLE_MAX;
+        MemberClock clock = new MemberClock(() -> millis * 1_000_000, (dice(2000) - 1000) * 1_000_000_000L, drift);
+        Pod pod = new Pod(numbers++, name, url, seed, clock);
+        pod.startMillis = millis + dice(2 * ELECTION_MILLIS);
+        pods.add(pod);
+        return pod;
+    }
+
+    MemberConfig configOf(Pod pod) {
+        AutopilotConfig autopilot =
+                AutopilotConfig.DEFAULTS.withEnabled(true).withRemoveAfter(Duration.ofMillis(REMOVE_AFTER_MILLIS));
+        return MemberConfig.DEFAULTS
+                .withName(pod.name)
+                .withCluster(cluster -> cluster.withInitialMembers(Optional.of(seeds))
+                        .withToken(pod.token)
+                        .withAutopilot(autopilot))
+                .withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)).withListenUrls(List.of(pod.url)))
+                .withConsensus(consensus ->
+                        consensus.withHeartbeatMillis(ELECTION_MILLIS / 10).withElectionMillis(ELECTION_MILLIS))
+                .withService(service -> service.withQuotaBytes(-1));
+    }
+
+    Data newData(Instance stored) {
+        try {
+            Path snapshots = Files.createDirectory(folder.resolve("d" + numbers++));
+            return new Data(
+                    stored.id(), stored.clusterId(), new SimulatedDisk(stored.id()), new SimulatedStorage(), snapshots);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public int dice(int bound) {
+        return random.nextInt(bound);
+    }
+
+    long nextLong() {
+        return random.nextLong();
+    }
+
+    long millis() {
+        return millis;
+    }
+
+    void count(Kind kind) {
+        counts.merge(kind, 1, Integer::sum);
+    }
+
+    Set<Kind> occurred() {
+        return counts.keySet();
+    }
+
+    // ---------------------------------------------------------------- processes
+
+    /** Ends the process of a pod. The next one starts a little later, or much later. */
+    void kill(Pod pod) {
+        InstanceProcess dying = pod.process;
+        if (dying != null) {
+            pod.process = null;
+            dying.die();
+            Data data = dying.directory.data;
+            if (data != null && pod.hasSoundDirectory()) {
+                data.log().breakOff(this);
+                data.store().crash(this);
+            }
+        }
+        pod.startMillis = millis + dice(!quiet && dice(4) == 0 ? 2 * REMOVE_AFTER_MILLIS : ELECTION_MILLIS / 2);
+    }
+
+    void wipe(Pod pod) {
+        kill(pod);
+        pod.directory = new InstanceDirectory(pod.identity());
+    }
+
+    /** Called when a process has ended by itself. */
+    void stopped(InstanceProcess process, Throwable cause) {
+        Pod pod = process.pod;
+        kill(pod);
+        if (cause instanceof MemberRemovedException) {
+            count(Kind.STOPPED_AS_REMOVED);
+        } else if (cause instanceof AutopilotException && !pod.hasSoundDirectory()) {
+            count(Kind.DIRECTORY_REFUSED);
+        } else if (cause instanceof AutopilotException && counts.getOrDefault(Kind.FOUNDED, 0) > 1) {
+            count(Kind.OTHER_CLUSTER_MET);
+            if (!pod.seed) {
+                wipe(pod); // as its message advises
+            }
+        } else {
+            throw rules.violated("no instance fails without a reason", pod, cause, List.of(cause.getStackTrace()));
+        }
+    }
+
+    /** Called after each change of a record. */
+    void stored(InstanceProcess process) {
+        if (!quiet) {
+            faults.aimAt(process);
+        }
+    }
+
+    /** Called after each event. */
+    void happened(InstanceProcess process) {
+        events++;
+        hash = (hash ^ (process.pod.number + 31 * process.appliedIndex + 961 * millis)) * 1099511628211L;
+        if (process.node != null && !process.isDead()) {
+            rules.hasStatus(process, process.node.status());
+        }
+        rules.check();
+    }
+
+    /** Advances the time, and runs all that becomes due in random order. */
+    private void step() {
+        millis += STEP_MILLIS;
+        for (Pod pod : pods) {
+            if (pod.process == null && millis >= pod.startMillis) {
+                InstanceProcess next = new InstanceProcess(pod, this);
+                pod.process = next;
+                next.crashIn(!quiet && dice(6) == 0 ? 1 + dice(12) : 0);
+                next.execute(next::start);
+            }
+        }
+        for (boolean busy = true; busy; ) {
+            busy = network.deliver();
+            int first = dice(pods.size());
+            for (int i = 0; i < pods.size(); i++) {
+                InstanceProcess process = pods.get((first + i) % pods.size()).process;
+                busy |= process != null && process.work();
+            }
+        }
+    }
+
+    // ---------------------------------------------------------------- clients
+
+    private CompletableFuture<?> write(InstanceProcess process) {
+        Bytes key = Bytes.utf8("k" + numbers++);
+        long floor = rules.cluster(process.clusterId).revision;
+        return request(
+                process,
+                () -> Objects.requireNonNull(process.member)
+                        .services()
+                        .kv()
+                        .put(PutRequest.of(key, key))
+                        .thenAccept(put -> rules.wrote(process, key, floor, put.header())));
+    }
+
+    private CompletableFuture<?> read(InstanceProcess process) {
+        int writes = rules.cluster(process.clusterId).confirmed.size();
+        return request(
+                process,
+                () -> Objects.requireNonNull(process.member)
+                        .services()
+                        .kv()
+                        .range(RangeRequest.of(KeyRange.prefix(PREFIX)))
+                        .thenAccept(all -> rules.read(process, writes, all)));
+    }
+
+    private static CompletableFuture<?> request(InstanceProcess process, Supplier<CompletableFuture<?>> call) {
+        CompletableFuture<Void> success = new CompletableFuture<>();
+        process.execute(() -> call.get().thenRun(() -> success.complete(null)));
+        return success;
+    }
+
+    private void useAnyInstance() {
+        InstanceProcess process = pods.get(dice(pods.size())).process;
+        int dice = dice(100);
+        if (process != null && process.ready && dice < 6) {
+            write(process);
+        } else if (process != null && process.ready && dice == 6) {
+            read(process);
+        }
+    }
+
+    // ---------------------------------------------------------------- run
+
+    /** Runs a number of events with faults, then ends the faults and checks that the cluster recovers. */
+    void run(int count) {
+        while (events < count && millis < 2L * count) {
+            faults.step();
+            useAnyInstance();
+            step();
+        }
+        quiet = true;
+        faults.end();
+        long end = millis;
+        await("a cluster whose majority has survived becomes whole", () -> {
+            useAnyInstance();
+            return isWhole() || (millis - end > PATIENCE_MILLIS && hasLostMajority());
+        });
+        if (!isWhole()) {
+            count(Kind.ENDED_WAITING);
+            return;
+        }
+        List<InstanceProcess> all =
+                pods.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
+        repeat("a write succeeds after the faults", () -> write(all.get(dice(all.size()))));
+        all.forEach(process -> repeat("each instance has all writes", () -> read(process)));
+        count(Kind.ENDED_WHOLE);
+        if (dice(4) == 0) {
+            joinWithoutCertificate(all.get(0));
+        }
+    }
+
+    private void await(String rule, BooleanSupplier condition) {
+        for (long end = millis + RECOVERY_MILLIS; !condition.getAsBoolean(); step()) {
+            rules.require(millis < end, rule);
+        }
+    }
+
+    /** Repeats a request until it succeeds: messages that were delayed may still cause an election. */
+    private void repeat(String rule, Supplier<CompletableFuture<?>> request) {
+        List<CompletableFuture<?>> tries = new ArrayList<>();
+        long start = millis;
+        await(rule, () -> {
+            if ((millis - start) % ELECTION_MILLIS == 0) {
+                tries.add(request.get());
+            }
+            return tries.stream().anyMatch(CompletableFuture::isDone);
+        });
+    }
+
+    /** Returns whether all instances are ready members of one cluster, in which exactly the seeds vote. */
+    private boolean isWhole() {
+        long clusterId = pods.get(0).directory.clusterId();
+        for (Pod pod : pods) {
+            InstanceProcess process = pod.process;
+            if (process == null || !process.ready || process.clusterId != clusterId || pod.directory.aside != null) {
+                return false;
+            }
+            ClusterHistory cluster = rules.cluster(clusterId);
+            Member member = cluster.members().get(pod.directory.memberId());
+            if (member == null || member.learner() == pod.seed || process.appliedIndex < cluster.applied.size()) {
+                return false;
+            }
+        }
+        return rules.cluster(clusterId).members().size() == pods.size();
+    }
+
+    private boolean hasLostMajority() {
+        return pods.stream()
+                .filter(pod -> pod.seed && pod.directory.clusterId() != 0)
+                .anyMatch(pod -> !hasMajority(rules.cluster(pod.directory.clusterId()), Set.of()));
+    }
+
+    /**
+     * Returns whether a majority of the voters has its directories, without some pods. As in etcd, a change takes
+     * effect when it is applied, so the configuration before it counts too until all voters have done that.
+     */
+    boolean hasMajority(ClusterHistory cluster, Set<Pod> without) {
+        List<Pod> left = pods.stream()
+                .filter(pod -> pod.seed && !pod.surplus && !without.contains(pod))
+                .toList();
+        Set<Long> ids = left.stream().map(pod -> pod.directory.memberId()).collect(Collectors.toSet());
+        long changed = cluster.configurations.lastKey();
+        boolean lags = left.stream()
+                .filter(pod -> cluster.members().containsKey(pod.directory.memberId()))
+                .anyMatch(pod -> (pod.process == null ? 0 : pod.process.appliedIndex) < changed);
+        return ClusterHistory.hasMajority(cluster.members().values(), ids::contains)
+                && (!lags
+                        || ClusterHistory.hasMajority(
+                                cluster.membersBefore(changed).values(), ids::contains));
+    }
+
+    private void joinWithoutCertificate(InstanceProcess process) {
+        Auth auth = Objects.requireNonNull(process.member).services().auth();
+        CompletableFuture<?> enabled = request(
+                process,
+                () -> auth.userAdd(AuthUserAddRequest.withoutPassword("root"))
+                        .thenCompose(added -> auth.userGrantRole("root", "root"))
+                        .thenCompose(granted -> auth.enable()));
+        long end = millis + PATIENCE_MILLIS;
+        await("the time passes", () -> enabled.isDone() || millis > end);
+        if (enabled.isDone()) {
+            rules.authenticationEnabled();
+            Pod late = addPod("late", "http://late:2380", false);
+            network.route(late);
+            await(
+                    "an instance without a certificate is told so",
+                    () -> late.process != null && late.process.awaited().contains("certificate"));
+            long later = millis + 2 * ELECTION_MILLIS;
+            await("the time passes", () -> millis > later);
+            count(Kind.JOIN_WITHOUT_CERTIFICATE);
+        }
+    }
+
+    /** Returns the trace hash, and the counts of the faults and outcomes. */
+    String summary() {
+        return String.format(
+                        Locale.ROOT,
+                        "hash %016x, %d seeds, ",
+                        hash,
+                        seeds.members().size())
+                + counts.entrySet().stream()
+                        .map(count -> count.getKey() + " " + count.getValue())
+                        .collect(Collectors.joining(", "))
+                        .toLowerCase(Locale.ROOT)
+                        .replace('_', '-');
+    }
+
+    @Override
+    public void close() {
+        try {
+            DurableFiles.deleteTree(folder);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.schema.MemberRecords;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/** What has happened in one cluster, derived from the applied entries and the responses to clients. */
+final class ClusterHistory {
+    final int number; // in the order of the foundings
+    final long id;
+    final List<Member> founders;
+    final Map<Long, Entry> applied = new HashMap<>();
+    final Map<Long, Long> admittedAt = new HashMap<>(); // index of the entry, by member id
+    final List<Write> confirmed = new ArrayList<>();
+    final NavigableMap<Long, Map<Long, Member>> configurations = new TreeMap<>(); // by the index of their entry
+    long revision; // the highest of all responses
+
+    record Write(Bytes key, long revision) {}
+
+    ClusterHistory(int number, long id, List<Member> founders) {
+        this.number = number;
+        this.id = id;
+        this.founders = founders;
+        Map<Long, Member> first = new TreeMap<>();
+        founders.forEach(founder -> first.put(founder.id(), founder));
+        configurations.put(0L, first);
+    }
+
+    Map<Long, Member> members() {
+        return configurations.lastEntry().getValue();
+    }
+
+    Map<Long, Member> membersBefore(long index) {
+        return Objects.requireNonNull(configurations.lowerEntry(index)).getValue();
+    }
+
+    /** Returns the members after a change, as if it were valid. */
+    static Map<Long, Member> after(Map<Long, Member> before, ConfChange change) {
+        Map<Long, Member> next = new TreeMap<>(before);
+        if (change.type() == ConfChange.Type.ADD_LEARNER_NODE) {
+            next.put(
+                    change.nodeId(),
+                    MemberRecords.decodeContext(change.context()).member());
+        } else if (change.type() == ConfChange.Type.REMOVE_NODE) {
+            next.remove(change.nodeId());
+        } else {
+            next.computeIfPresent(
+                    change.nodeId(), (id, old) -> new Member(id, old.name(), old.peerUrls(), List.of(), false));
+        }
+        return next;
+    }
+
+    static boolean hasMajority(Collection<Member> members, LongPredicate counts) {
+        List<Member> voters = members.stream().filter(one -> !one.learner()).toList();
+        return voters.stream().filter(one -> counts.test(one.id())).count() > voters.size() / 2;
+    }
+}

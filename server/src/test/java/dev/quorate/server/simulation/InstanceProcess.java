@@ -1,0 +1,391 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.raft.node.RaftNode;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.simulation.SimulatedDisk;
+import dev.quorate.raft.simulation.SimulatedLog;
+import dev.quorate.raft.simulation.SimulatedProcess;
+import dev.quorate.raft.simulation.SimulatedWorker;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.raft.spi.StateMachine;
+import dev.quorate.raft.spi.StateSnapshot;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.InstanceStore;
+import dev.quorate.server.autopilot.Lobby;
+import dev.quorate.server.autopilot.Pilot;
+import dev.quorate.server.autopilot.Report;
+import dev.quorate.server.autopilot.Seeds;
+import dev.quorate.server.autopilot.Self;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import dev.quorate.server.simulation.InstanceDirectory.Data;
+import dev.quorate.server.transfer.ReceivedSnapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Process of an instance with the autopilot. It starts in the order of {@code RunningMember.boot}. */
+final class InstanceProcess extends SimulatedProcess {
+    private static final RowFiles FORMAT = new RowFiles();
+    private static final Actions ACTIONS = new Actions(Metrics.NONE, null);
+
+    final Pod pod;
+    final InstanceDirectory directory;
+    final SimulatedTimer timer;
+    private final SimulatedTimer ticks;
+    private final AutopilotSimulation world;
+    private final AutopilotRules rules;
+    private final MemberConfig config;
+    private @Nullable Pilot pilot;
+    private @Nullable Throwable failure;
+    private String awaited = "";
+
+    UrlNetwork.@Nullable Port port; // null while it does not listen
+
+    @Nullable
+    Member member; // null until it serves requests
+
+    @Nullable
+    RaftNode node;
+
+    long clusterId; // 0 until Raft starts
+    long appliedIndex;
+    boolean ready;
+
+    InstanceProcess(Pod pod, AutopilotSimulation world) {
+        super(0);
+        this.pod = pod;
+        this.world = world;
+        rules = world.rules;
+        config = world.configOf(pod);
+        directory = pod.directory;
+        timer = new SimulatedTimer(pod.clock, this::fail);
+        ticks = new SimulatedTimer(pod.clock, this::fail);
+    }
+
+    void start() {
+        Self self = new Self(config, new Store(), world::nextLong);
+        rules.opened(this);
+        Seeds seeds = new Seeds(self, this::ask, pod.clock, timer, text -> awaited = text);
+        Lobby lobby = new Lobby(seeds, ACTIONS);
+        after(lobby.checkRemoval(), () -> {
+            if (!self.isWaiting()) {
+                boot(seeds);
+                return;
+            }
+            UrlNetwork.Port waiting = world.network.port(this, directory.memberId(), 0);
+            waiting.handle(Report.CALL, lobby::answer);
+            port = waiting;
+            after(lobby.await(), () -> {
+                waiting.close();
+                timer.schedule(() -> boot(seeds), world.dice(100), TimeUnit.MILLISECONDS);
+            });
+        });
+    }
+
+    private CompletableFuture<Bytes> ask(String url, Bytes request, long timeoutNanos) {
+        requireAlive();
+        rules.tells(this, request);
+        return world.network.ask(this, url, Report.CALL, request, timeoutNanos).toCompletableFuture();
+    }
+
+    /** Continues the starting thread a little later. */
+    private void after(CompletableFuture<Void> step, Runnable next) {
+        step.whenComplete((done, cause) -> {
+            if (cause != null) {
+                fail(EtcdException.causeOf(cause));
+            } else if (!isDead()) {
+                timer.schedule(next, world.dice(30), TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    private void boot(Seeds seeds) {
+        Instance stored = Objects.requireNonNull(seeds.self().stored());
+        Data data = directory.data == null ? world.newData(stored) : directory.data;
+        directory.data = data;
+        survive();
+        SimulatedDisk disk = data.log();
+        ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
+        SimulatedEngine engine = new SimulatedEngine(this, data.store());
+        received.recover(engine, disk.mark());
+        UrlNetwork.Port transport = world.network.port(this, data.memberId(), data.clusterId());
+        Peers peers = new Peers(transport, transport);
+        MemberAssembly assembly = MemberAssembly.restore(
+                new MemberSettings(data.clusterId(), data.memberId(), config),
+                new MemberAssembly.Ports(environment(), engine, received, peers, ticks, world::dice, this::worker),
+                null);
+        Member restored = assembly.member();
+        seeds.self()
+                .adopt(data.memberId(), data.clusterId(), restored.membership().member(data.memberId()));
+        Pilot autopilot = new Pilot(seeds, ACTIONS, restored, peers, this::fail);
+        pilot = autopilot;
+        clusterId = data.clusterId();
+        appliedIndex = restored.restoredIndex();
+        rules.startsRaft(this, data);
+        boolean blank = disk.lastIndex() == 0 && disk.state().equals(HardState.EMPTY);
+        (blank ? stored.members() : restored.membership().members())
+                .stream()
+                        .filter(other -> other.id() != data.memberId())
+                        .forEach(other -> transport.addPeer(other.id(), other.peerUrls()));
+        SimulatedLog log = new SimulatedLog(this, disk, world, rules.ofLog(this));
+        StoredLog content = new StoredLog(disk.state(), disk.mark(), List.copyOf(disk.entries()));
+        RaftBootstrap start =
+                new RaftBootstrap(content, List.of()).completedWith(seeds.self().founders());
+        if (!start.bootstrap().isEmpty()) {
+            log.append(start.bootstrap(), start.log().state());
+        }
+        try {
+            node = assembly.startRaft(
+                    start.log(),
+                    log,
+                    world.limits,
+                    new Machine(restored.stateMachine()),
+                    CompletableFuture.completedFuture(null));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        restored.join(node);
+        member = restored;
+        after(autopilot.start(), () -> {
+            ready = true;
+            rules.isReady(this);
+        });
+    }
+
+    private Environment environment() {
+        Pools pools = new Pools(timer, timer, timer, timer);
+        MemoryBudget memory = new MemoryBudget(1L << 30);
+        return new Environment(pod.clock, Metrics.NONE, timer, pools, FORMAT, null, null, this::fail, memory);
+    }
+
+    private void fail(Throwable cause) {
+        if (!isDead() && failure == null) {
+            failure = cause;
+        }
+    }
+
+    /** Runs an event of this process, and ends the process if it has failed. */
+    void execute(Runnable event) {
+        if (isDead()) {
+            return;
+        }
+        try {
+            event.run();
+            if (member != null && !isDead()) {
+                member.dispatchWatchEvents();
+            }
+            if (failure instanceof MemberRemovedException && pilot != null && !isDead()) {
+                pilot.removed();
+            }
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+        if (failure != null && !isDead()) {
+            world.stopped(this, failure);
+        }
+        world.happened(this);
+    }
+
+    /** Runs one of the tasks that are due, and returns whether there was one. */
+    boolean work() {
+        List<SimulatedWorker> threads = workers();
+        int count = threads.size() + 2;
+        int first = world.dice(count);
+        for (int i = 0; i < count && !isDead(); i++) {
+            int at = (first + i) % count;
+            SimulatedTimer tasks = at == 0 ? timer : ticks;
+            if (at < 2 ? tasks.isReady() : threads.get(at - 2).isReady()) {
+                execute(at < 2 ? tasks::runOne : threads.get(at - 2)::run);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    String awaited() {
+        return awaited;
+    }
+
+    String describe() {
+        return (node == null ? "lobby" : node.status()) + (ready ? " ready" : " waits for " + awaited);
+    }
+
+    @Override
+    public void die() {
+        super.die();
+        timer.shutdown();
+        ticks.shutdown();
+    }
+
+    @Override
+    public void block() {
+        if (crashesNow()) {
+            crash();
+        }
+    }
+
+    @Override
+    public void crash() {
+        world.count(Kind.KILL_AT_WRITE);
+        world.kill(pod);
+    }
+
+    @Override
+    public boolean failsNow() {
+        return false;
+    }
+
+    @Override
+    public boolean refuses(long sender) {
+        return false;
+    }
+
+    @Override
+    public void touched() {}
+
+    @Override
+    public String toString() {
+        return pod.toString();
+    }
+
+    /** The process may die before and after each change. */
+    private final class Store implements InstanceStore {
+        @Override
+        public @Nullable Bytes read() {
+            return directory.record;
+        }
+
+        @Override
+        public void write(Bytes record) {
+            change(() -> {
+                Instance next = Instance.decode(record);
+                rules.stores(InstanceProcess.this, next);
+                directory.record = record;
+                directory.written = next;
+            });
+        }
+
+        @Override
+        public boolean holdsData() {
+            return directory.data != null;
+        }
+
+        @Override
+        public void setAside(long id) {
+            change(() -> {
+                rules.setsAside(InstanceProcess.this);
+                directory.aside = directory.record;
+                directory.record = null;
+                directory.data = null;
+            });
+        }
+
+        @Override
+        public @Nullable Bytes readAside() {
+            return directory.aside;
+        }
+
+        @Override
+        public boolean deleteAside() {
+            boolean exists = directory.aside != null;
+            if (exists) {
+                change(() -> {
+                    rules.deletesAside(InstanceProcess.this);
+                    directory.aside = null;
+                });
+            }
+            return exists;
+        }
+
+        private void change(Runnable change) {
+            survive();
+            change.run();
+            world.stored(InstanceProcess.this);
+            survive();
+        }
+    }
+
+    /** Shows the applied entries to the rules. */
+    private final class Machine implements StateMachine {
+        private final StateMachine real;
+
+        Machine(StateMachine real) {
+            this.real = real;
+        }
+
+        @Override
+        public List<Long> apply(List<Entry> entries) {
+            requireAlive();
+            for (Entry entry : entries) {
+                rules.applies(InstanceProcess.this, entry);
+                appliedIndex = Math.max(appliedIndex, entry.index());
+            }
+            return real.apply(entries);
+        }
+
+        @Override
+        public boolean isShort(Entry entry) {
+            return real.isShort(entry);
+        }
+
+        @Override
+        public ConfState confState() {
+            return real.confState();
+        }
+
+        @Override
+        public StateSnapshot takeSnapshot() {
+            return real.takeSnapshot();
+        }
+
+        @Override
+        public void receiveSnapshot(Snapshot snapshot, InputStream state) throws IOException {
+            real.receiveSnapshot(snapshot, state);
+        }
+
+        @Override
+        public void installSnapshot(Snapshot snapshot) {
+            appliedIndex = snapshot.index();
+            real.installSnapshot(snapshot);
+            world.count(Kind.SNAPSHOT);
+        }
+
+        @Override
+        public long appliedIndex() {
+            return real.appliedIndex();
+        }
+
+        @Override
+        public long durableIndex() {
+            return real.durableIndex();
+        }
+
+        @Override
+        public void flush() {
+            real.flush();
+        }
+    }
+}
