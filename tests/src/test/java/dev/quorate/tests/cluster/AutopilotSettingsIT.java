@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.model.AuthUserAddRequest;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.ServerProcess;
+import dev.quorate.tests.harness.TestPrograms;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** Instances in one JVM whose settings are wrong, or change. */
+@Timeout(300)
+class AutopilotSettingsIT {
+    private static final String OFF = "autopilot=false";
+    private static final List<String> SEEDS = List.of("a", "b", "c");
+
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Queue<EmbeddedMember> started = new ConcurrentLinkedQueue<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "start"));
+    private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.server.autopilot");
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            log.add(event.getFormattedMessage() + event.getKeyValuePairs());
+        }
+    };
+    private final Map<String, String> common = new HashMap<>(
+            Map.of("autopilot", "true", "heartbeat-interval", "30", "election-timeout", "300", "storage", "bbolt"));
+    private List<String> seeds = SEEDS;
+    private String scheme = "http";
+
+    @TempDir
+    Path work;
+
+    @BeforeEach
+    void listen() {
+        appender.start();
+        logger.addAppender(appender);
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        threads.shutdownNow();
+        assertThat(threads.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
+        started.forEach(EmbeddedMember::close);
+        logger.detachAppender(appender);
+    }
+
+    private String url(String name) {
+        return scheme + "://127.0.0.1:" + ports.computeIfAbsent(name, any -> FreePort.next());
+    }
+
+    private String initialCluster() {
+        return seeds.stream().map(name -> name + "=" + url(name)).collect(Collectors.joining(","));
+    }
+
+    private EmbeddedMember.Builder instance(String name, String... changes) {
+        Map<String, String> settings = new HashMap<>(common);
+        settings.putAll(
+                Map.of("name", name, "initial-cluster", initialCluster(), "initial-advertise-peer-urls", url(name)));
+        settings.put("listen-peer-urls", url(name));
+        for (String change : changes) {
+            String[] pair = change.split("=", 2);
+            settings.put(pair[0], pair[1]);
+        }
+        return EmbeddedMember.on(work.resolve(name)).memoryBytes(64 << 20).settings(settings);
+    }
+
+    private Future<EmbeddedMember> start(String name, String... changes) {
+        EmbeddedMember.Builder builder = instance(name, changes);
+        Callable<EmbeddedMember> start = () -> keep(builder.start());
+        return threads.submit(start);
+    }
+
+    private EmbeddedMember keep(EmbeddedMember member) {
+        started.add(member);
+        return member;
+    }
+
+    private Map<String, EmbeddedMember> startAll(List<String> names, String... changes) throws Exception {
+        Map<String, Future<EmbeddedMember>> starts = new HashMap<>();
+        names.forEach(name -> starts.put(name, start(name, changes)));
+        Map<String, EmbeddedMember> members = new HashMap<>();
+        for (Map.Entry<String, Future<EmbeddedMember>> start : starts.entrySet()) {
+            members.put(start.getKey(), start.getValue().get());
+        }
+        return members;
+    }
+
+    private void awaitLog(String text) {
+        Conditions.await("the message " + text, () -> log.stream().anyMatch(line -> line.contains(text)));
+    }
+
+    /** Repeats a call that an election has failed. */
+    private static void confirm(Conditions.Attempt<Object> call) {
+        Conditions.await("a confirmed call", () -> {
+            try {
+                call.run();
+                return true;
+            } catch (QuorateException election) {
+                return false;
+            }
+        });
+    }
+
+    private static List<String> names(EmbeddedMember member, boolean learners) {
+        return member.cluster().memberList(false).join().members().stream()
+                .filter(one -> one.learner() == learners)
+                .map(Member::name)
+                .sorted()
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            name=a&wal-dir=unused                                    | binds a member to one directory
+            name=a&autopilot-remove-after=0s                         | must be >0
+            name=A                                                   | is not in --initial-cluster: correct the name
+            name=d&initial-advertise-peer-urls=http://a.invalid:2380 | must both be those of a seed, or both differ
+            """)
+    void refusesBadSettingsBeforeItWrites(String settings, String cause) {
+        Path data = work.resolve("data");
+        String url = "file:" + data + "?autopilot=true&initial-cluster=a=http://a.invalid:2380&" + settings;
+        assertThatThrownBy(() -> Quorate.open(url)).hasMessageContaining(cause);
+        assertThat(data).doesNotExist();
+    }
+
+    @Test
+    void namesTheMissingSeedsAtTheStartLimitAndReleasesItsDirectory() {
+        String url = "file:" + work + "?autopilot=true&name=a&initial-cluster=" + initialCluster();
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> Quorate.builder(url)
+                            .startLimit(Duration.ofMillis(300))
+                            .open())
+                    .hasCauseInstanceOf(TimeoutException.class)
+                    .hasMessageFindingMatch(
+                            "waits for (all seeds: b does not answer .*; c does not|the seeds a, b, c)");
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        Quorate.builder(url("b")).startLimit(Duration.ofDays(1)).open())
+                .withMessageContaining("only on mem: and file:");
+    }
+
+    @Test
+    void stopsOnTheDirectoryOfAnotherInstance() throws Exception {
+        seeds = List.of("a");
+        start("a").get().close();
+        Files.move(work.resolve("a"), work.resolve("d"));
+        assertThatThrownBy(() -> instance("d").start())
+                .hasMessageContaining("belongs to a (")
+                .hasMessageContaining("not to d at " + url("d"));
+    }
+
+    @Test
+    void admitsNoInstanceWithAnotherTokenOrWithoutACertificate() throws Exception {
+        seeds = List.of("a");
+        EmbeddedMember leader = start("a").get();
+        enableAuth(leader.auth());
+        List<Future<EmbeddedMember>> waiting = List.of(start("d", "initial-cluster-token=other"), start("e"));
+        awaitLog("a refuses: it has another initial-cluster-token");
+        awaitLog("a join needs a verified certificate");
+        assertThat(waiting).noneMatch(Future::isDone);
+        assertThat(names(leader, true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "grpc"})
+    void admitsAnInstanceWithAVerifiedCertificate(String transport) throws Exception {
+        TestAuthority authority = TestAuthority.create(work, "authority");
+        TestCertificate peer =
+                authority.issue("peer", CertificateSpec.named("peer").addresses("127.0.0.1"));
+        common.putAll(Map.of(
+                "peer-transport", transport,
+                "peer-cert-file", peer.cert().toString(),
+                "peer-key-file", peer.key().toString(),
+                "peer-trusted-ca-file", authority.write("authority.pem").toString(),
+                "peer-client-cert-auth", "true"));
+        scheme = "https";
+        seeds = List.of("a");
+        enableAuth(start("a").get().auth());
+        assertThat(names(start("d").get(), true)).containsExactly("d");
+    }
+
+    private static void enableAuth(Auth auth) {
+        auth.userAdd(AuthUserAddRequest.withoutPassword("root")).join();
+        auth.roleAdd("root").join();
+        auth.userGrantRole("root", "root").join();
+        auth.enable().join();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "grpc"})
+    void refusesWipedSeedsWithoutTheAutopilot(String transport) throws Exception {
+        common.put("peer-transport", transport);
+        startAll(SEEDS).values().forEach(EmbeddedMember::close);
+        Files.move(work.resolve("a"), work.resolve("lost a"));
+        Files.move(work.resolve("b"), work.resolve("lost b"));
+
+        CompletableFuture<Void> early = keep(instance("a", OFF).launch()).ready();
+        keep(instance("c", OFF).launch());
+        assertThatThrownBy(early::join)
+                .hasMessageContaining("belongs to a running cluster that has used the autopilot");
+        assertThatThrownBy(() -> instance("b", OFF).start()).hasMessageContaining("has used the autopilot");
+    }
+
+    @Test
+    void isTurnedOnAndOffByRollingRestartsAndLeavesADirectoryOfEtcd() throws Exception {
+        Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
+        Map<String, EmbeddedMember> members = startAll(SEEDS, OFF);
+        restart(members, SEEDS, "autopilot=true");
+        members.putAll(startAll(List.of("d", "e")));
+        restart(members, List.of("a", "d", "b", "e", "c"), OFF);
+        assertThat(members.values()).allSatisfy(member -> {
+            confirm(() -> member.client().put("last", "write"));
+            assertThat(names(member, false)).isEqualTo(SEEDS);
+            assertThat(names(member, true)).containsExactly("d", "e");
+        });
+
+        Objects.requireNonNull(members.get("a")).close();
+        try (ServerProcess real = ServerCommand.of(etcd, work.resolve("etcd"))
+                .dataDir(work.resolve("a"))
+                .member("a", url("a"))
+                .flags("--max-learners=2")
+                .start()) {
+            String keys =
+                    ClusterProcess.retryUntilSuccess(() -> real.etcdctl("get", "--prefix", "--keys-only", "after/"));
+            assertThat(keys.lines().filter(line -> !line.isEmpty())).hasSize(8);
+        }
+    }
+
+    private void restart(Map<String, EmbeddedMember> members, List<String> order, String setting) throws Exception {
+        for (String name : order) {
+            Objects.requireNonNull(members.get(name)).close();
+            EmbeddedMember member = start(name, setting).get();
+            members.put(name, member);
+            confirm(() -> member.client().put("after/" + setting + "/" + name, ""));
+        }
+    }
+}
