@@ -73,10 +73,10 @@ spec:
             - --autopilot
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/quorate/data
-            - --initial-cluster=quorate-0=http://quorate-0.quorate:2380,quorate-1=http://quorate-1.quorate:2380,quorate-2=http://quorate-2.quorate:2380
-            - --initial-cluster-token=quorate.$(POD_NAMESPACE)
-            - --initial-advertise-peer-urls=http://$(POD_NAME).quorate:2380
-            - --advertise-client-urls=http://$(POD_NAME).quorate.$(POD_NAMESPACE).svc:2379
+            - --initial-cluster=quorate-0=http://quorate-0.$(DOMAIN):2380,quorate-1=http://quorate-1.$(DOMAIN):2380,quorate-2=http://quorate-2.$(DOMAIN):2380
+            - --initial-cluster-token=$(DOMAIN)
+            - --initial-advertise-peer-urls=http://$(POD_NAME).$(DOMAIN):2380
+            - --advertise-client-urls=http://$(POD_NAME).$(DOMAIN):2379
             - --listen-client-urls=http://0.0.0.0:2379
             - --listen-peer-urls=http://0.0.0.0:2380
             - --listen-metrics-urls=http://0.0.0.0:2381
@@ -85,6 +85,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # The full name of the Service. Change cluster.local if your cluster has another domain.
+            - name: DOMAIN
+              value: quorate.$(POD_NAMESPACE).svc.cluster.local
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}

@@ -108,27 +108,32 @@ class StatefulSetIT {
                 NAMESPACE);
         Map<String, String> variables = new HashMap<>();
         for (Object variable : list(container, "env")) {
-            String field = text(variable, "valueFrom.fieldRef.fieldPath");
-            variables.put(text(variable, "name"), Objects.requireNonNull(fields.get(field), field));
+            String value = ((Map<?, ?>) variable).containsKey("value")
+                    ? expand(text(variable, "value"), variables)
+                    : Objects.requireNonNull(fields.get(text(variable, "valueFrom.fieldRef.fieldPath")));
+            variables.put(text(variable, "name"), value);
         }
         assertThat(at(container, "command")).isEqualTo(List.of("quorated"));
         List<String> command = new ArrayList<>(List.of(TestPrograms.quorate().toString()));
         String mount = text(list(container, "volumeMounts").get(0), "mountPath");
         for (Object argument : list(container, "args")) {
-            String expanded = Pattern.compile("\\$\\((\\w+)\\)")
-                    .matcher(argument.toString())
-                    .replaceAll(found -> Objects.requireNonNull(variables.get(found.group(1)), found.group()));
-            command.add(onLoopback(expanded, pod).replace(mount, volume.toString()));
+            command.add(onLoopback(expand(argument.toString(), variables), pod).replace(mount, volume.toString()));
         }
         ProcessBuilder process = new ProcessBuilder(command).directory(home.toFile());
         process.environment().putAll(variables);
         pods.add(ServerProcess.spawn(process, home, port("client")));
     }
 
-    /** Replaces the hosts and ports of URLs. A host must be a name that the Service gives to a pod, or the wildcard. */
+    private static String expand(String text, Map<String, String> variables) {
+        return Pattern.compile("\\$\\((\\w+)\\)")
+                .matcher(text)
+                .replaceAll(found -> Objects.requireNonNull(variables.get(found.group(1)), found.group()));
+    }
+
+    /** Replaces the hosts and ports of URLs. A host must be the full name of a pod, or the wildcard. */
     private String onLoopback(String argument, int pod) {
         String names = text(objects, "StatefulSet.metadata.name") + "-(\\d)\\." + text(objects, "Service.metadata.name")
-                + "(\\." + NAMESPACE + "\\.svc)?";
+                + "\\." + NAMESPACE + "\\.svc\\.cluster\\.local";
         return Pattern.compile("://([^:]+):(\\d+)").matcher(argument).replaceAll(url -> {
             String host = url.group(1);
             int owner = host.equals("0.0.0.0") ? pod : Integer.parseInt(host.replaceFirst(names, "$1"));
