@@ -247,9 +247,10 @@ final class Context {
 
     private static QuorateException failure(Throwable failure, boolean write, String outage) {
         Throwable cause = EtcdException.causeOf(failure);
+        String detail = cause instanceof EtcdException known && !known.reason().isEmpty() ? known.reason() : outage;
         String text = cause instanceof InterruptedException
                 ? "the thread was interrupted"
-                : FailureText.of(cause) + (outage.isEmpty() ? "" : "; " + outage);
+                : FailureText.of(cause) + (detail.isEmpty() ? "" : "; " + detail);
         if (cause instanceof EtcdException known && known.is(EtcdError.COMPACTED)) {
             return new CompactedException(text);
         } else if (write && !(cause instanceof EtcdException known && !known.isOutcomeUnknown())) {

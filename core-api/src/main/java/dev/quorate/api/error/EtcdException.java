@@ -15,6 +15,7 @@ public final class EtcdException extends RuntimeException {
 
     private final StatusCode code;
     private final boolean unprocessed;
+    private final @Nullable String reason;
 
     /** Creates the exception of a listed error. */
     public EtcdException(EtcdError error) {
@@ -27,13 +28,14 @@ public final class EtcdException extends RuntimeException {
      * @param text text for clients
      */
     public EtcdException(StatusCode code, String text) {
-        this(code, text, false);
+        this(code, text, false, null);
     }
 
-    private EtcdException(StatusCode code, @Nullable String text, boolean unprocessed) {
+    private EtcdException(StatusCode code, @Nullable String text, boolean unprocessed, @Nullable String reason) {
         super(text, null, false, false);
         this.code = code;
         this.unprocessed = unprocessed;
+        this.reason = reason;
     }
 
     /**
@@ -62,12 +64,29 @@ public final class EtcdException extends RuntimeException {
 
     /** Returns the same failure for a request that is known not to have been processed. */
     public EtcdException unprocessed() {
-        return new EtcdException(code, getMessage(), true);
+        return new EtcdException(code, getMessage(), true, reason);
+    }
+
+    /**
+     * Returns the same failure for a request that the member has refused without a change.
+     *
+     * @param cause explains the refusal to a caller in the same process; other clients receive only the text
+     */
+    @API(status = API.Status.INTERNAL)
+    public EtcdException refused(String cause) {
+        return new EtcdException(code, getMessage(), true, cause);
+    }
+
+    /** Returns the explanation of a {@linkplain #refused refusal}; otherwise an empty string. */
+    @API(status = API.Status.INTERNAL)
+    public String reason() {
+        return reason == null ? "" : reason;
     }
 
     /**
      * Returns whether a write that has failed in this way may have taken effect, or may still do so. If not, it was
-     * refused or never sent. {@link EtcdError#NO_SPACE} leaves it open, because etcd may report it after the change.
+     * refused or never sent. {@link EtcdError#NO_SPACE} from a remote member leaves it open, because that may report it
+     * after the change.
      */
     public boolean isOutcomeUnknown() {
         return !unprocessed

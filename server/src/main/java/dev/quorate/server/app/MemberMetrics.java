@@ -75,12 +75,18 @@ final class MemberMetrics {
                 alarm.alarm().name());
     }
 
-    private static void logAlarm(AlarmMember alarm) {
+    private void logAlarm(AlarmMember alarm) {
         String remedy = alarm.alarm() == AlarmType.NOSPACE ? "compact and defragment" : "replace the member";
+        boolean endsByItself = alarm.alarm() == AlarmType.NOSPACE
+                && settings.config().cluster().autopilot().enabled();
         LOG.atWarn()
                 .addKeyValue("alarm", alarm.alarm())
                 .addKeyValue("from", Long.toHexString(alarm.memberId()))
-                .addKeyValue("remedy", remedy + ", then disarm the alarm")
+                .addKeyValue(
+                        "remedy",
+                        endsByItself
+                                ? "delete keys, unless the autopilot frees enough"
+                                : remedy + ", then disarm the alarm")
                 .log("alarm raised");
     }
 

@@ -226,7 +226,7 @@ public final class KeyMemory {
                     .addKeyValue("limit-bytes", share.limitBytes())
                     .log(FULL);
         }
-        return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception());
+        return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception().refused(FULL));
     }
 
     /** Returns the memory that the puts of a request can add. Without a lookup, all keys count as new. */

@@ -32,7 +32,7 @@ record PolicyApplier(CommandStage next, AlarmStore alarms, Quota quota, Supplier
         }
         long costBytes = Quota.costOf(command);
         if (costBytes > 0 && alarms.isActive(AlarmType.NOSPACE)) {
-            throw EtcdError.NO_SPACE.exception();
+            throw EtcdError.NO_SPACE.exception().refused("the alarm NOSPACE is active");
         }
         boolean fits = quota.fits(costBytes);
         R response = next.apply(command, context);

@@ -25,7 +25,11 @@ public record Actions(Metrics metrics, @Nullable AuditLog audit) {
         PROMOTE,
         REMOVE,
         SET_ASIDE,
-        DELETE_OLD_DATA
+        DELETE_OLD_DATA,
+        COMPACT,
+        DEFRAGMENT,
+        RAISE_ALARM,
+        CLEAR_ALARM
     }
 
     /** @param subject the member or revision that the action concerns */

@@ -57,6 +57,9 @@ import dev.quorate.server.runtime.StartSteps;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.space.HistoryLimit;
+import dev.quorate.server.space.SpaceCare;
+import dev.quorate.server.space.Volume;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -110,6 +113,7 @@ public final class RunningMember implements AutoCloseable {
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
     private volatile @Nullable Pilot pilot;
+    private volatile @Nullable SpaceCare space;
 
     private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters) {
         this.adapters = adapters;
@@ -361,11 +365,7 @@ public final class RunningMember implements AutoCloseable {
             RestoredHashes.check(stored, restored, remote);
             steps.completed("check for corruption");
         }
-        RaftNode node = startRaft(stored, start, assembly, ports, threads);
-        restored.join(node);
-        restored.requireForReadiness(clients::areOpen);
-        restored.stallDetector().watch("raft_ticks", threads.ticks());
-        parts.own(restored::stop);
+        RaftNode node = join(stored, start, assembly, ports, threads, actions);
         if (backups != null) {
             backups.start(restored, node, ports.environment());
             parts.own(backups);
@@ -537,8 +537,39 @@ public final class RunningMember implements AutoCloseable {
         return start;
     }
 
+    private RaftNode join(
+            StoredMember stored,
+            RaftBootstrap start,
+            MemberAssembly assembly,
+            MemberAssembly.Ports ports,
+            Threads threads,
+            Actions actions) {
+        Member restored = assembly.member();
+        Volume volume = adapters.passed(Volume.class).orElseGet(stored::volume);
+        SpaceCare care = new SpaceCare(
+                restored, volume, actions, clock, threads, ports.peers().calls());
+        RaftNode node = startRaft(stored, volume, start, assembly, ports, threads);
+        restored.join(node);
+        restored.requireForReadiness(clients::areOpen);
+        restored.stallDetector().watch("raft_ticks", threads.ticks());
+        parts.own(restored::stop);
+        parts.own(care::stop);
+        space = care;
+        if (config.cluster().autopilot().enabled()) {
+            care.start(ready::isDone);
+        }
+        return node;
+    }
+
+    /** Starts the care of space, unless the autopilot has. Returns the limit of the history, if there is one. */
+    @API(status = API.Status.INTERNAL)
+    public Optional<HistoryLimit> careForSpace() {
+        return Optional.ofNullable(space).flatMap(care -> care.start(ready::isDone));
+    }
+
     private RaftNode startRaft(
             StoredMember stored,
+            Volume volume,
             RaftBootstrap start,
             MemberAssembly assembly,
             MemberAssembly.Ports ports,
@@ -551,7 +582,7 @@ public final class RunningMember implements AutoCloseable {
             dispatcher.close();
         });
         try {
-            RaftLog log = parts.own(stored.openLog(restored, clock, metrics));
+            RaftLog log = parts.own(stored.openLog(restored, volume.segmentBytes(), clock, metrics));
             if (!start.bootstrap().isEmpty()) {
                 log.append(start.bootstrap(), start.log().state());
             }
@@ -563,7 +594,7 @@ public final class RunningMember implements AutoCloseable {
                     config.peers().advertiseUrls(),
                     ports.peers(),
                     ports.environment());
-            LogLimits limits = StoredMember.logLimits(config, memory);
+            LogLimits limits = volume.fit(StoredMember.logLimits(config, memory));
             return parts.own(assembly.startRaft(start.log(), log, limits, state, admission));
         } catch (IOException e) {
             throw new BootException(FailureText.withRemedy(e), e);

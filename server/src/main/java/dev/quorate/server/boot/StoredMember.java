@@ -29,6 +29,7 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.node.LogMetrics;
 import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.space.Volume;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
@@ -233,8 +234,15 @@ record StoredMember(
         return members.stream().filter(member -> member.id() != self).toList();
     }
 
+    Volume volume() {
+        return dataDir == null
+                ? Volume.UNLIMITED
+                : Volume.of(
+                        config.storage().dataDir(), config.cluster().autopilot().enabled());
+    }
+
     /** Opens the log, or creates it. */
-    RaftLog openLog(dev.quorate.server.app.Member member, Clock clock, Metrics metrics) {
+    RaftLog openLog(dev.quorate.server.app.Member member, long segmentBytes, Clock clock, Metrics metrics) {
         if (dataDir == null) {
             return new MemoryLog();
         }
@@ -242,7 +250,7 @@ record StoredMember(
         WalOptions options = new WalOptions(
                 dataDir.wal(),
                 dataDir.snap(),
-                Wal.SEGMENT_BYTES,
+                segmentBytes,
                 new WalOptions.Retention(storage.walsMax(), storage.snapshotsMax()),
                 !storage.unsafeNoSync(),
                 member::membershipSnapshot,

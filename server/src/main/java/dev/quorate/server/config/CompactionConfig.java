@@ -11,11 +11,18 @@ import org.apiguardian.api.API;
  * @param autoRetention nanoseconds or revisions to retain; 0 disables automatic compaction
  * @param batchLimit maximum number of rows to delete in one batch
  * @param batchPause pause between two batches
+ * @param keepsAll whether the retention was set to 0, so that the autopilot does not limit the history either
  */
 @API(status = API.Status.EXPERIMENTAL)
-public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit, Duration batchPause) {
+public record CompactionConfig(
+        Mode autoMode, long autoRetention, int batchLimit, Duration batchPause, boolean keepsAll) {
     /** Defaults of etcd, but without its pause of 10 ms. */
     public static final CompactionConfig DEFAULTS = new CompactionConfig(Mode.PERIODIC, 0, 1000, Duration.ZERO);
+
+    /** Creates a configuration in which a retention of 0 counts as not set. */
+    public CompactionConfig(Mode autoMode, long autoRetention, int batchLimit, Duration batchPause) {
+        this(autoMode, autoRetention, batchLimit, batchPause, false);
+    }
 
     /** Unit of the retention. */
     public enum Mode {
@@ -31,7 +38,7 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * @param value unit of the retention
      */
     public CompactionConfig withAutoMode(Mode value) {
-        return new CompactionConfig(value, autoRetention, batchLimit, batchPause);
+        return new CompactionConfig(value, autoRetention, batchLimit, batchPause, keepsAll);
     }
 
     /**
@@ -40,7 +47,7 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * @param value nanoseconds or revisions to retain; 0 disables automatic compaction
      */
     public CompactionConfig withAutoRetention(long value) {
-        return new CompactionConfig(autoMode, value, batchLimit, batchPause);
+        return new CompactionConfig(autoMode, value, batchLimit, batchPause, value == 0);
     }
 
     /**
@@ -49,7 +56,7 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * @param value maximum number of rows to delete in one batch
      */
     public CompactionConfig withBatchLimit(int value) {
-        return new CompactionConfig(autoMode, autoRetention, value, batchPause);
+        return new CompactionConfig(autoMode, autoRetention, value, batchPause, keepsAll);
     }
 
     /**
@@ -58,6 +65,6 @@ public record CompactionConfig(Mode autoMode, long autoRetention, int batchLimit
      * @param value pause between two batches
      */
     public CompactionConfig withBatchPause(Duration value) {
-        return new CompactionConfig(autoMode, autoRetention, batchLimit, value);
+        return new CompactionConfig(autoMode, autoRetention, batchLimit, value, keepsAll);
     }
 }

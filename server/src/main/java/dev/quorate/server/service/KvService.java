@@ -368,11 +368,20 @@ public final class KvService implements Kv {
         }
 
         <T> @Nullable CompletableFuture<T> rejectIfExceeded(long costBytes) {
+            String reason = costBytes == 0 ? null : alarms.refusal(costBytes);
+            if (reason != null) {
+                return refuse(reason);
+            }
             return quota.admits(costBytes)
                     ? null
                     : alarms.activate(AlarmType.NOSPACE)
                             .handle((raised, failure) -> null)
-                            .thenCompose(unused -> CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception()));
+                            .thenCompose(unused -> refuse(
+                                    "the store has reached its quota; delete keys, or raise quota-backend-bytes"));
+        }
+
+        private static <T> CompletableFuture<T> refuse(String reason) {
+            return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception().refused(reason));
         }
     }
 }

@@ -36,9 +36,12 @@ import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.Stopwatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Serves alarms, status, hashes, defragmentation, snapshots, leadership transfers and downgrades. Thread-safe. */
 @API(status = API.Status.INTERNAL)
@@ -61,6 +64,7 @@ public final class MaintenanceService implements Maintenance {
     private final SnapshotSender snapshots;
     private final LeaderTransfers transfers;
     private final Downgrades downgrades;
+    private volatile LongFunction<@Nullable String> refusals = costBytes -> null;
 
     MaintenanceService(
             MemberState state,
@@ -122,6 +126,20 @@ public final class MaintenanceService implements Maintenance {
         return alarm(new AlarmRequest(AlarmAction.ACTIVATE, headers.memberId(), type));
     }
 
+    /** Sets a further check of writes, which returns for the cost of one why it has no space, or null. */
+    public void refuseWrites(LongFunction<@Nullable String> check) {
+        refusals = check;
+    }
+
+    @Nullable
+    String refusal(long costBytes) {
+        return refusals.apply(costBytes);
+    }
+
+    public boolean isDefragmenting() {
+        return defragmentations.isRunning();
+    }
+
     @Override
     public CompletableFuture<StatusResponse> status() {
         ConsensusStatus raft = consensus.status();
@@ -132,6 +150,7 @@ public final class MaintenanceService implements Maintenance {
         for (AlarmMember alarm : alarms.get(AlarmType.NONE)) {
             errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarm());
         }
+        Optional.ofNullable(refusal(0)).ifPresent(errors::add);
         keyMemory.problem().ifPresent(errors::add);
         long size = engine.sizeOnDisk();
         return CompletableFuture.completedFuture(new StatusResponse(

@@ -229,8 +229,8 @@ public final class MemberFlags {
                 "--auto-compaction-mode changes the unit of the retention: set --auto-compaction-retention with it");
         int batch = in.flag("compaction-batch-limit", "Rows that a compaction deletes in one batch; 0 for the default.")
                 .number(now.batchLimit());
-        return now.withAutoMode(byRevision ? CompactionConfig.Mode.REVISION : CompactionConfig.Mode.PERIODIC)
-                .withAutoRetention(retention.isGiven() ? retention(text, byRevision) : now.autoRetention())
+        return (retention.isGiven() ? now.withAutoRetention(retention(text, byRevision)) : now)
+                .withAutoMode(byRevision ? CompactionConfig.Mode.REVISION : CompactionConfig.Mode.PERIODIC)
                 .withBatchLimit(batch == 0 ? now.batchLimit() : batch)
                 .withBatchPause(unlessZero(
                         in.flag("compaction-sleep-interval", "Pause after each batch of deletions."),

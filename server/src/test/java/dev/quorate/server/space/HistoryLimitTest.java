@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.embed;
+package dev.quorate.server.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
-import dev.quorate.recipe.Scheduler;
 import dev.quorate.spi.Store;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The documented rules of retention, in virtual time. */
-class HistoryLimitTest implements Scheduler {
+class HistoryLimitTest {
     private static final long MIB = 1 << 20;
 
     private long revision = 1;
@@ -30,8 +29,13 @@ class HistoryLimitTest implements Scheduler {
     private long sizeBytes;
     private long quotaBytes = 2048 * MIB;
     private long nanos;
-    private final HistoryLimit limit =
-            new HistoryLimit(fake(Kv.class, this::compact), fake(Maintenance.class, none -> status()), this);
+    private final MemoryShare keys = new MemoryShare(9 * MIB);
+    private final HistoryLimit limit = new HistoryLimit(
+            fake(Kv.class, this::compact),
+            fake(Maintenance.class, none -> status()),
+            () -> nanos,
+            keys,
+            (done, reason) -> {});
 
     private static <T> T fake(Class<T> port, Function<Object[], Object> answer) {
         return port.cast(Proxy.newProxyInstance(
@@ -51,21 +55,11 @@ class HistoryLimitTest implements Scheduler {
         return new StatusResponse(header, "", sizeBytes, sizeBytes, quotaBytes, 1, 1, 1, 1, List.of(), false, "", none);
     }
 
-    @Override
-    public long nanos() {
-        return nanos;
-    }
-
-    @Override
-    public Future<?> schedule(Runnable task, long delayNanos) {
-        return new CompletableFuture<>(); // each test starts the checks itself
-    }
-
     /** Adds to the history, and returns the compacted revision after the next check. */
     private long write(long revisions, long bytes) {
         revision += revisions;
         sizeBytes += bytes;
-        limit.start();
+        limit.checkUnlessIdle(revision);
         return compacted;
     }
 
@@ -100,6 +94,24 @@ class HistoryLimitTest implements Scheduler {
         write(0, 0);
         assertThat(write(10, generationMib * MIB - 9)).isZero();
         assertThat(write(10, 9)).isEqualTo(1);
+    }
+
+    @Test
+    void endsAGenerationAtAnEighthOfTheFreeMemoryForKeys() {
+        write(0, 0);
+        keys.reservation().set(MIB - 9);
+        assertThat(write(10, 0)).isZero();
+        keys.reservation().set(9);
+        assertThat(write(10, 0)).isEqualTo(1);
+    }
+
+    @Test
+    void discardsTheHistoryOfAFullStoreAfterItsLists() {
+        Store.Retention list = openList();
+        limit.discardBefore(revision);
+        assertThat(pass(1)).isEqualTo(11);
+        list.release();
+        assertThat(pass(1)).isEqualTo(revision);
     }
 
     @Test

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import dev.quorate.server.space.Usage.Work;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+
+/**
+ * What the leader does next about space.
+ *
+ * @param memberId the member that defragments or is full; otherwise 0
+ */
+record SpaceDecision(Step step, long memberId) {
+    enum Step {
+        NOTHING,
+        /** A member compacts or defragments. */
+        WAIT,
+        DEFRAGMENT,
+        CLEAR_ALARM,
+        /** Only a deletion or more space ends the alarm. */
+        STAY_FULL
+    }
+
+    /**
+     * Decides without side effects.
+     *
+     * @param members all members in contact by their id, with the leader
+     * @param alarm whether {@code NOSPACE} is active
+     */
+    static SpaceDecision of(SortedMap<Long, Usage> members, long leaderId, boolean alarm) {
+        if (members.values().stream().anyMatch(usage -> usage.work() == Work.DEFRAGMENTING)) {
+            return new SpaceDecision(Step.WAIT, 0);
+        }
+        for (Map.Entry<Long, Usage> member : members.entrySet()) {
+            if (member.getKey() != leaderId && isDue(member.getValue(), alarm)) {
+                return new SpaceDecision(Step.DEFRAGMENT, member.getKey());
+            }
+        }
+        Usage leader = Objects.requireNonNull(members.get(leaderId));
+        // A member that has not finished the leader's compaction does not know yet what it could free.
+        if (members.values().stream()
+                .anyMatch(usage -> usage.work() == Work.COMPACTING || usage.compacted() < leader.compacted())) {
+            return new SpaceDecision(Step.WAIT, 0);
+        } else if (isDue(leader, alarm)) {
+            return new SpaceDecision(Step.DEFRAGMENT, leaderId);
+        } else if (!alarm) {
+            return new SpaceDecision(Step.NOTHING, 0);
+        }
+        return members.entrySet().stream()
+                .filter(member -> !member.getValue().hasRoom())
+                .map(member -> new SpaceDecision(Step.STAY_FULL, member.getKey()))
+                .findFirst()
+                .orElse(new SpaceDecision(Step.CLEAR_ALARM, 0));
+    }
+
+    static boolean isDue(Usage usage, boolean alarm) {
+        return usage.work() == Work.NONE && usage.needsDefragmentation(alarm);
+    }
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.ProtoWriter;
+
+/**
+ * The space of one member, in bytes.
+ *
+ * @param size size of the store
+ * @param used size of its rows
+ * @param quota negative for none
+ * @param free space of the volume that new rows and the reserve can use
+ * @param reserve see {@link Volume#reserveBytes}
+ * @param compacted revision of the last compaction
+ */
+record Usage(long size, long used, long quota, long free, long reserve, long compacted, Work work) {
+    private static final long MIB = 1 << 20;
+    private static final long ROUTINE_BYTES_MIN = 64 * MIB;
+
+    /** What the member does. The order is part of the encoding. */
+    enum Work {
+        NONE,
+        /** It has defragmented recently, and does not yet do so again. */
+        PAUSING,
+        COMPACTING,
+        DEFRAGMENTING
+    }
+
+    Usage with(Work other) {
+        return new Usage(size, used, quota, free, reserve, compacted, other);
+    }
+
+    long unused() {
+        return size - used;
+    }
+
+    boolean isDiskFull() {
+        return free < freeMin();
+    }
+
+    /**
+     * An engine fills its unused space first, so a store that has some may take up to half of the reserve. A deletion
+     * thus gives room also on a disk that has none for a defragmentation.
+     */
+    private long freeMin() {
+        return reserve - (long) (reserve * Math.min(0.5, (double) unused() / Math.max(1, size)));
+    }
+
+    /** Returns whether the alarm may end. The margins keep the next small write from raising it again. */
+    boolean hasRoom() {
+        return fitsQuota(size) && free >= freeMin() + diskMargin();
+    }
+
+    private boolean fitsQuota(long bytes) {
+        return quota < 0 || bytes + quotaMargin() < quota;
+    }
+
+    private long quotaMargin() {
+        return Math.min(quota / 16, 64 * MIB);
+    }
+
+    private long diskMargin() {
+        return reserve / 32;
+    }
+
+    /** Returns whether a defragmentation is useful, and the disk has room for the copy that it may make. */
+    boolean needsDefragmentation(boolean alarm) {
+        long spare = free - used - used / 8 - Math.max(MIB, reserve / 16);
+        if (unused() > size / 2 && unused() >= ROUTINE_BYTES_MIN && spare >= reserve) {
+            return true;
+        }
+        long wanted = reserve + diskMargin();
+        boolean lacksRoom = !fitsQuota(size) || free < wanted;
+        return alarm && lacksRoom && fitsQuota(used) && free + unused() >= wanted && spare >= 0;
+    }
+
+    /** Returns whether deletions have left noticeably more unused space than an earlier measurement shows. */
+    boolean hasMoreUnusedThan(Usage earlier) {
+        return unused() - earlier.unused() > size / 32;
+    }
+
+    String describe() {
+        return "the store has " + size + " bytes, of which " + used + " are in use"
+                + (quota < 0 ? "" : ", and a quota of " + quota)
+                + (free == Volume.UNLIMITED_BYTES ? "" : "; its disk has " + free + " bytes available")
+                + (reserve == 0 ? "" : ", and a reserve of " + reserve);
+    }
+
+    Bytes encode() {
+        return new ProtoWriter()
+                .varint(1, size)
+                .varint(2, used)
+                .varint(3, quota)
+                .varint(4, free)
+                .varint(5, reserve)
+                .varint(6, compacted)
+                .varint(7, work.ordinal())
+                .toBytes();
+    }
+
+    static Usage decode(Bytes bytes) {
+        long[] fields = new long[8];
+        for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
+            if (in.field() < fields.length) {
+                fields[in.field()] = in.varint();
+            } else {
+                in.skip();
+            }
+        }
+        return new Usage(
+                fields[1], fields[2], fields[3], fields[4], fields[5], fields[6], Work.values()[(int) fields[7]]);
+    }
+}
