@@ -217,7 +217,6 @@ class SpaceIT {
         Path data = folder.resolve(name);
         Map<String, String> flags = new HashMap<>(Map.of("storage", "bbolt", "autopilot", "true", "name", name));
         flags.put("data-dir", data.toString());
-        flags.put("unsafe-no-sync", "true");
         flags.putAll(settings);
         MemberConfig config =
                 TextSettings.of(flags).resultFor(MemberConfig.DEFAULTS).config();
