@@ -206,7 +206,10 @@ class SpaceDecisionTest {
                 node.size = Math.min(node.size, node.used + node.used * overheadPercent / 100);
                 node.pause.start(usage(node), nanos);
             }
-            if (node.free() <= 0 && !node.ignored) {
+            while (node.ignored && node.free() < node.disk / 16) {
+                node.disk *= 2; // by an operator
+            }
+            if (node.free() <= 0) {
                 throw new AssertionError("the disk of member " + node.id + " is full");
             }
         }
