@@ -26,12 +26,14 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -161,7 +163,7 @@ class SpaceIT {
                 stored++;
             } else if (failure.is(EtcdError.NO_SPACE)
                     && !(failure instanceof UnknownOutcomeException)
-                    && failure.getMessage().contains(reason)
+                    && failure.toString().contains(reason)
                     && hasAlarm(store)) {
                 return stored;
             }
@@ -174,7 +176,7 @@ class SpaceIT {
     }
 
     /** Returns the failure, or null. A busy machine may cause an election, so a timeout is returned too. */
-    private QuorateException put(Quorate store, String key, int bytes) {
+    private @Nullable QuorateException put(Quorate store, String key, int bytes) {
         byte[] value = new byte[bytes];
         random.nextBytes(value);
         try {
@@ -209,8 +211,9 @@ class SpaceIT {
                             task -> new Thread(task, "start-" + name).start()));
         });
         starts.values().forEach(CompletableFuture::join);
-        members.remove(starts.get("a").join());
-        members.add(0, starts.get("a").join());
+        RunningMember first = Objects.requireNonNull(starts.get("a")).join();
+        members.remove(first);
+        members.add(0, first);
     }
 
     private RunningMember start(String name, Map<String, String> settings, boolean smallDisk) {
