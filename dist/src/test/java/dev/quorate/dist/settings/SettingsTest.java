@@ -45,10 +45,14 @@ class SettingsTest {
             if (!ours.isKeyOnly() && !ours.name().equals("listen-client-urls")) { // which needs a second flag
                 Settings settings =
                         of(CommandLine.ofServer(flags, List.of("--" + etcd.flag() + "=" + etcd.fallback())), Map.of());
-                // Only a given limit of learners also binds the autopilot.
-                MemberConfig expected = ours.name().equals("max-learners")
-                        ? defaults.withCluster(cluster -> cluster.withLearnersMax(cluster.learnersMax()))
-                        : defaults;
+                // These two bind the autopilot only when they are given.
+                MemberConfig expected = switch (ours.name()) {
+                    case "max-learners" -> defaults.withCluster(all -> all.withLearnersMax(all.learnersMax()));
+                    case "auto-compaction-retention" ->
+                        defaults.withService(all -> all.withCompaction(all.compaction()
+                                .withAutoRetention(all.compaction().autoRetention())));
+                    default -> defaults;
+                };
                 assertThat(settings.member().config()).isEqualTo(expected);
                 assertThat(settings.process()).isEqualTo(of(Map.of(), Map.of()).process());
             }

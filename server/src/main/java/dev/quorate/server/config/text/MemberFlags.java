@@ -222,7 +222,7 @@ public final class MemberFlags {
         refuseIf(!byRevision && !mode.equals("periodic"), "unknown auto-compaction-mode \"" + mode + "\"");
         Setting retention = in.flag(
                 "auto-compaction-retention",
-                "History to retain: a duration, a number of hours, or a number of revisions; 0 for no automatic compaction.");
+                "History to retain: a duration, a number of hours, or a number of revisions; 0 for no automatic compaction. Unless this is set, the autopilot limits the history.");
         String text = retention.text(String.valueOf(now.autoRetention()));
         refuseIf(
                 byRevision != wasByRevision && now.autoRetention() != 0 && !retention.isGiven(),
