@@ -25,6 +25,8 @@ public final class Lobby {
     private final Self self;
     private final Actions actions;
     private final Set<String> confirmed = new HashSet<>(); // founders that can no longer answer "empty"
+    private List<Long> emptyIds = List.of(); // of the other seeds, when they were last all empty
+    private boolean askedByFounder; // in this round, by the first seed while it was empty; guarded by this
 
     public Lobby(Seeds seeds, Actions actions) {
         this.seeds = seeds;
@@ -54,11 +56,15 @@ public final class Lobby {
         return done;
     }
 
-    public CompletionStage<Bytes> answer(Bytes request) {
-        return seeds.serve(request, asking -> new Report(self.now(), "", "", false, ""));
+    public synchronized CompletionStage<Bytes> answer(Bytes request) {
+        return seeds.serve(request, asking -> {
+            askedByFounder |= asking.stage() == Stage.EMPTY && isFirstSeed(asking);
+            return new Report(self.now(), "", "", false, "");
+        });
     }
 
-    private void repeat(CompletableFuture<Void> done) {
+    private synchronized void repeat(CompletableFuture<Void> done) {
+        askedByFounder = false;
         round(done, survey -> {
             advance(survey);
             if (self.isWaiting()) {
@@ -88,7 +94,7 @@ public final class Lobby {
         });
     }
 
-    private void advance(Survey survey) {
+    private synchronized void advance(Survey survey) {
         Instance own = self.now();
         survey.conflict(own).ifPresent(conflict -> {
             throw conflict;
@@ -102,18 +108,30 @@ public final class Lobby {
         if (own.stage() == Stage.FOUNDING) {
             confirm(survey);
         } else if (listing.isPresent() && listing.get().stage() == Stage.FOUNDING) {
-            self.enter(Stage.FOUNDING, listing.get().clusterId(), listing.get().members(), true);
-            confirm(survey);
+            if (!askedByFounder) { // otherwise the list may be that of a founder that was wiped since
+                self.enter(
+                        Stage.FOUNDING, listing.get().clusterId(), listing.get().members(), true);
+                confirm(survey);
+            }
         } else if (listing.isPresent()) {
             join(listing.get());
         } else if (mayFound(survey)) {
-            found(survey);
-            confirm(survey);
+            // Between two such rounds all were empty at once, so no seed can pass on an earlier founding.
+            List<Long> ids = survey.instances().map(Instance::id).toList();
+            if (ids.equals(emptyIds)) {
+                found(survey);
+                confirm(survey);
+            }
+            emptyIds = ids;
         }
     }
 
+    private boolean isFirstSeed(Instance instance) {
+        return self.seeds().members().firstKey().equals(instance.self().name());
+    }
+
     private boolean mayFound(Survey survey) {
-        return self.seeds().members().firstKey().equals(self.config().name())
+        return isFirstSeed(self.now())
                 && survey.isComplete()
                 && Stream.concat(Stream.of(self.now()), survey.instances())
                         .allMatch(seed -> seed.stage() == Stage.EMPTY);
