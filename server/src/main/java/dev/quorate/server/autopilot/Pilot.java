@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.replication.Replication;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,11 @@ public final class Pilot {
         seeds.timer.scheduleWithFixedDelay(
                 () -> tick(replication, leading, published), millis, millis, TimeUnit.MILLISECONDS);
         return CompletableFuture.allOf(published, voting);
+    }
+
+    /** Returns the members that the log of this instance begins with; none unless it is one of them. */
+    public List<Member> founders() {
+        return own.founder() ? own.members() : List.of();
     }
 
     /** Called when the member stops because it was removed. Its next start joins again. */

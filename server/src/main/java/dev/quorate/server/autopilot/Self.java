@@ -87,11 +87,6 @@ public final class Self {
         return instance;
     }
 
-    /** Returns the members that the log of this instance begins with; none unless it is one of them. */
-    public List<Member> founders() {
-        return now().founder() ? now().members() : List.of();
-    }
-
     /** Returns whether the instance has to pass the {@link Lobby} before Raft may start. */
     public boolean isWaiting() {
         Instance now = instance;

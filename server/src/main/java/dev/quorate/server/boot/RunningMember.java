@@ -67,6 +67,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -351,15 +352,7 @@ public final class RunningMember implements AutoCloseable {
         MemberAssembly assembly = restore(stored, ports);
         Member restored = assembly.member();
         steps.completed("restore member");
-        if (seeds != null) {
-            long id = stored.identity().memberId();
-            seeds.self()
-                    .adopt(
-                            id,
-                            stored.identity().clusterId(),
-                            restored.membership().member(id));
-            pilot = new Pilot(seeds, actions, restored, ports.peers(), faults);
-        }
+        pilot = seeds == null ? null : newPilot(seeds, actions, stored.identity(), restored, ports.peers());
         RaftBootstrap start = prepareLog(stored, restored, ports.peers(), provider.isPresent());
         if (stored.hasLog() && config.maintenance().corruption().atStart()) {
             RestoredHashes.check(stored, restored, remote);
@@ -406,6 +399,17 @@ public final class RunningMember implements AutoCloseable {
             steps.completed("find cluster");
             return seeds;
         }
+    }
+
+    private Pilot newPilot(Seeds seeds, Actions actions, ClusterBootstrap.Identity ids, Member restored, Peers peers) {
+        seeds.self()
+                .adopt(ids.memberId(), ids.clusterId(), restored.membership().member(ids.memberId()));
+        return new Pilot(seeds, actions, restored, peers, faults);
+    }
+
+    private List<dev.quorate.api.model.Member> founders() {
+        Pilot autopilot = pilot;
+        return autopilot == null ? List.of() : autopilot.founders();
     }
 
     private MemberAssembly restore(StoredMember stored, MemberAssembly.Ports ports) {
@@ -517,7 +521,8 @@ public final class RunningMember implements AutoCloseable {
     private RaftBootstrap prepareLog(StoredMember stored, Member restored, Peers peers, boolean reachable) {
         Membership membership = Membership.restore(stored.engine());
         RaftBootstrap start = stored.raftBootstrap(
-                restored.restoredIndex(), restored.stateMachine().confState());
+                        restored.restoredIndex(), restored.stateMachine().confState())
+                .completedWith(founders());
         List<dev.quorate.api.model.Member> others = stored.initialPeers(membership.members());
         if (!reachable && !others.isEmpty()) {
             throw new BootException("no other member can be reached: "
@@ -590,7 +595,7 @@ public final class RunningMember implements AutoCloseable {
             peerPorts.close();
             CompletableFuture<Void> admission = Admission.await(
                     stored.identity().memberId(),
-                    start.membersBeforeFirstElection(),
+                    founders().isEmpty() ? start.membersBeforeFirstElection() : Set.of(), // a random id is new
                     config.peers().advertiseUrls(),
                     ports.peers(),
                     ports.environment());

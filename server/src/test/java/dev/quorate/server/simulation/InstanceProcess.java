@@ -152,8 +152,7 @@ final class InstanceProcess extends SimulatedProcess {
                         .forEach(other -> transport.addPeer(other.id(), other.peerUrls()));
         SimulatedLog log = new SimulatedLog(this, disk, world, rules.ofLog(this));
         StoredLog content = new StoredLog(disk.state(), disk.mark(), List.copyOf(disk.entries()));
-        RaftBootstrap start =
-                new RaftBootstrap(content, List.of()).completedWith(seeds.self().founders());
+        RaftBootstrap start = new RaftBootstrap(content, List.of()).completedWith(autopilot.founders());
         if (!start.bootstrap().isEmpty()) {
             log.append(start.bootstrap(), start.log().state());
         }
