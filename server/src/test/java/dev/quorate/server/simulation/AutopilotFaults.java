@@ -16,17 +16,21 @@ final class AutopilotFaults {
     private final List<Pod> pods;
     private final int seeds;
     private final boolean keepsMajority; // otherwise most runs would soon have nothing left to repair
+    private final boolean foundsOften; // all directories are wiped again and again
     private final int stepsApart;
     private final int storesApart;
-    private @Nullable Pod target;
-    private long targetMillis;
+    private @Nullable Runnable planned;
+    private long plannedMillis;
     private long healMillis;
+    private long restartMillis;
+    private boolean founded;
 
     AutopilotFaults(AutopilotSimulation world, int seeds) {
         this.world = world;
         this.seeds = seeds;
         pods = world.pods;
-        keepsMajority = world.dice(3) > 0;
+        keepsMajority = world.dice(2) == 0;
+        foundsOften = !keepsMajority && world.dice(2) == 0;
         stepsApart = 40 + world.dice(160);
         storesApart = 2 + world.dice(8);
         if (world.dice(3) == 0) {
@@ -36,13 +40,40 @@ final class AutopilotFaults {
 
     /** Called when a process has changed its record. */
     void aimAt(InstanceProcess process) {
-        if (target == null && world.dice(storesApart) == 0) {
-            target = world.dice(2) == 0 ? process.pod : anyPod();
-            targetMillis = world.millis() + world.dice(world.dice(2) == 0 ? 30 : ELECTION_MILLIS);
+        if (foundsOften && process.directory.clusterId() != 0 && !founded) {
+            founded = true;
+            disturbFounding(process.pod);
+        } else if (!foundsOften && planned == null && world.dice(storesApart) == 0) {
+            Pod target = world.dice(2) == 0 ? process.pod : anyPod();
+            plan(world.dice(world.dice(2) == 0 ? 30 : ELECTION_MILLIS), () -> strike(target));
         }
     }
 
+    private void disturbFounding(Pod founder) {
+        if (world.dice(2) == 0) {
+            partition(pods.get(seeds - 1));
+            int lengthMillis = 8 * ELECTION_MILLIS + world.dice(4 * ELECTION_MILLIS);
+            restartMillis = world.millis() + 2L * lengthMillis;
+            healMillis = world.millis() + lengthMillis;
+            plan(lengthMillis, this::wipeAllButOne);
+        } else {
+            restartMillis = world.millis() + 8 * ELECTION_MILLIS;
+            delay();
+            plan(world.dice(ELECTION_MILLIS / 2), () -> world.wipe(founder));
+        }
+    }
+
+    private void plan(int delayMillis, Runnable fault) {
+        planned = fault;
+        plannedMillis = world.millis() + delayMillis;
+    }
+
     void step() {
+        if (founded && world.millis() >= restartMillis && world.dice(20) == 0) {
+            founded = false;
+            end();
+            pods.forEach(world::wipe);
+        }
         if (world.millis() >= healMillis) {
             world.network.heal();
         }
@@ -51,11 +82,11 @@ final class AutopilotFaults {
                 repair(pod);
             }
         }
-        Pod aimed = target;
-        if (aimed != null && world.millis() >= targetMillis) {
-            target = null;
-            strike(aimed);
-        } else if (world.dice(stepsApart) == 0) {
+        Runnable fault = planned;
+        if (fault != null && world.millis() >= plannedMillis) {
+            planned = null;
+            fault.run();
+        } else if (world.dice(foundsOften ? 4 * stepsApart : stepsApart) == 0) {
             strike(anyPod());
         }
     }

@@ -153,6 +153,20 @@ final class AutopilotRules implements Rules {
         tally.accept(Kind.OLD_DATA_DELETED);
     }
 
+    /** Called when an instance stops because of two cluster ids. The loss of one founder must not lead to that. */
+    void metOtherCluster() {
+        List<Pod> seeds = pods.stream().filter(pod -> pod.seed && !pod.surplus).toList();
+        long viable = seeds.stream()
+                .map(pod -> pod.directory.clusterId())
+                .filter(id -> id != 0)
+                .distinct()
+                .filter(id -> ClusterHistory.hasMajority(
+                        cluster(id).founders,
+                        founder -> seeds.stream().anyMatch(pod -> pod.directory.memberId() == founder)))
+                .count();
+        require(viable < 2, "seeds that keep their directories found one cluster");
+    }
+
     void isReady(InstanceProcess process) {
         long id = process.directory.memberId();
         Map<Long, Member> known = cluster(process.clusterId).membersBefore(process.appliedIndex + 1);

@@ -195,6 +195,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     /** Called when a process has ended by itself. */
     void stopped(InstanceProcess process, Throwable cause) {
+        rules.check();
         Pod pod = process.pod;
         kill(pod);
         if (cause instanceof MemberRemovedException) {
@@ -203,6 +204,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.DIRECTORY_REFUSED);
         } else if (cause instanceof AutopilotException && counts.getOrDefault(Kind.FOUNDED, 0) > 1) {
             count(Kind.OTHER_CLUSTER_MET);
+            rules.metOtherCluster();
             if (!pod.seed) {
                 wipe(pod); // as its message advises
             }

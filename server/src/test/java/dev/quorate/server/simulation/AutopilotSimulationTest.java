@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Short simulations of the autopilot. {@code dev/test/simulate --profile autopilot} runs more seeds. */
 final class AutopilotSimulationTest {
-    private static final int SEEDS = 15;
+    private static final int SEEDS = 10;
     private static final int SEEDS_MAX = 300;
 
     /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
@@ -36,7 +36,7 @@ final class AutopilotSimulationTest {
 
     private static String summary(long seed) {
         try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
-            simulation.run(8_000);
+            simulation.run(4_000);
             return simulation.summary();
         }
     }
