@@ -32,7 +32,7 @@ public record Actions(Metrics metrics, @Nullable AuditLog audit) {
         CLEAR_ALARM
     }
 
-    /** @param subject the member or revision that the action concerns */
+    /** Reports an action. Its subject is the member or revision that it concerns. */
     public void report(Kind kind, String subject, String reason) {
         String action = kind.name().toLowerCase(Locale.ROOT);
         LOG.atInfo()
