@@ -59,10 +59,10 @@
       <properties><skipITs>true</skipITs></properties>
     </profile>
     <profile>
-      <!-- Comparisons with real etcd depend on time, so they run one after the other, and with the options of the launchers. -->
+      <!-- Comparisons with real etcd depend on time, so they run one after the other. -->
       <id>comparisons</id>
       <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>
-      <properties><failsafe.forks>1</failsafe.forks><failsafe.java.options></failsafe.java.options></properties>
+      <properties><failsafe.forks>1</failsafe.forks></properties>
     </profile>
   </profiles>
 </project>

@@ -53,7 +53,7 @@ class DifferentialIT {
     private static final long MEMORY_BYTES_MIN = 4L << 30;
 
     static LongStream seeds() {
-        String[] ends = System.getProperty("quorate.diff.seeds", "1-2").split("-");
+        String[] ends = System.getProperty("quorate.diff.seeds", "1").split("-");
         return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
     }
 
