@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param startLimit limit of the wait for that member; null for none
  */
 @API(status = API.Status.INTERNAL)
+// More than seven components: one per option of the builder
 public record StoreOptions(
         String user,
         Supplier<String> password,
