@@ -29,6 +29,7 @@ import org.springframework.core.env.Environment;
 
 /** The properties, which spring-configuration-metadata.json describes. An empty text counts as not set. */
 @ConfigurationProperties("quorate")
+// More than seven components: one per property
 record QuorateProperties(
         @DefaultValue("") String url,
         @DefaultValue("") String user,
