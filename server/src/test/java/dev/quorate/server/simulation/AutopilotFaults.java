@@ -209,7 +209,8 @@ final class AutopilotFaults {
 
     private void loseDirectory(Pod pod) {
         int dice = world.dice(10);
-        if (dice == 0) { // its process goes on, like that of a pod on a node that is cut off
+        // Its process goes on, like that of a pod on a node that is cut off. A single seed would be started twice.
+        if (dice == 0 && !(pod.seed && seeds == 1)) {
             world.network.route(world.addPod(pod.name, pod.url, pod.seed));
             pod.surplus = true;
             pod.repairMillis = later();
