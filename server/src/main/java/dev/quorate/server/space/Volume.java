@@ -4,7 +4,7 @@ package dev.quorate.server.space;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.node.LogLimits;
-import java.io.File;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
@@ -27,10 +27,11 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
 
     /** Returns the volume of a directory. Its reserve, if any, is a quarter of its size, at most 1 GiB. */
     public static Volume of(Path directory, boolean reserves) {
-        File folder = directory.toFile();
-        long total = folder.getTotalSpace();
+        boolean local = directory.getFileSystem().equals(FileSystems.getDefault());
+        long total = local ? directory.toFile().getTotalSpace() : 0;
         if (total > 0) {
-            return new Volume(reserves ? Math.min(total / 4, RESERVE_BYTES_MAX) : 0, folder::getUsableSpace);
+            return new Volume(
+                    reserves ? Math.min(total / 4, RESERVE_BYTES_MAX) : 0, directory.toFile()::getUsableSpace);
         } else if (reserves) {
             Logs.of(Volume.class)
                     .warn("the file system of the data dir reports no size, so a full disk stops the member");
