@@ -52,7 +52,9 @@ final class IdentityMetadata extends LocalIdentity {
             return Optional.of(Rejection.NO_SENDER);
         }
         if (!memberId().equals(headers.get(TO))) {
-            warn("ignored streaming request; ID mismatch", remote);
+            if (!memberId().equals(remote.memberId())) { // until it has caught up, a member dials its predecessor
+                warn("ignored streaming request; ID mismatch", remote);
+            }
             return Optional.of(Rejection.RECEIVER_MISMATCH);
         }
         return Optional.empty();

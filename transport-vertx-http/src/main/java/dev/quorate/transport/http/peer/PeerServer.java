@@ -175,7 +175,9 @@ final class PeerServer {
         HttpPeer peer = registry.member(id);
         if (peer == null) {
             introduce(id, request);
-            warn("failed to find remote peer in cluster", id);
+            if (id != identity.localId()) { // until it has caught up, a member dials its predecessor
+                warn("failed to find remote peer in cluster", id);
+            }
             PeerResponses.text(response, PeerResponses.NOT_FOUND, "error sender not found");
         } else if (!identity.memberId().equals(request.getHeader(IdentityHeaders.TO))) {
             warn("ignored streaming request; ID mismatch", id);
