@@ -24,9 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The life of a cluster with the autopilot, as processes and under writes. {@code -Dquorate.autopilot.seed} selects the
- * order of the first start; with an odd one, servers and embedded instances swap their transports.
+ * order of the first start; with an odd one, servers and embedded instances swap their transports. It takes minutes, so
+ * only {@code dev/test/autopilot} runs it.
  */
-class AutopilotIT {
+class AutopilotLife {
     private static final long SEED = Long.getLong("quorate.autopilot.seed", 0);
 
     @TempDir
