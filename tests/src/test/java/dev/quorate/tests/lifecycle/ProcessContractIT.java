@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.settings.EtcdSetting;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.Program;
@@ -311,7 +312,8 @@ class ProcessContractIT {
                     .singleElement()
                     .asString()
                     .matches("[0-9-]{10}T[0-9:]{8}\\.[0-9]{6}Z\tinfo\tMain\tready to serve client requests");
-            assertThat(Files.readAllLines(file)).isEqualTo(server.log());
+            Conditions.await(
+                    "the same lines in the file", () -> Files.readAllLines(file).equals(server.log()));
         }
         Program quiet = Program.run(
                 List.of(OURS, "--log-level=error", "--data-dir=" + work.resolve("other"), "--storage=nonsense"));
