@@ -142,7 +142,7 @@ class Benchmark:
     def load(self, server: Cluster, name: str) -> Figures:
         """Runs a load of dev/measure/scale, and adds the CPU seconds of the server to its figures."""
         flags = [f"-{flag}={value}" for flag, value in self.sizes.items()]
-        argv = [str(SCALE), f"-endpoint={server.endpoints.split(',')[0]}", *flags, name]
+        argv = [str(SCALE), f"-endpoints={server.endpoints}", *flags, name]
         before = pair.usage()
         code, out, err, _ = pair.call(argv, LOAD_LIMIT, pair.ENVIRONMENT, servers=server.pids)
         if code:

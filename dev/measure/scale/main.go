@@ -3,7 +3,7 @@
 // Command scale sends one load of dev/measure/benchmark to a running server, and prints what its client has measured as a JSON
 // object. It has the loads that etcd's own benchmark tool lacks. Times are in milliseconds.
 //
-//	scale -endpoint HOST:PORT [-keys N] [-size BYTES] [-seconds N] [-leases N] LOAD
+//	scale -endpoints HOST:PORT,... [-keys N] [-size BYTES] [-seconds N] [-leases N] [-requests N] LOAD
 package main
 
 import (
@@ -18,6 +18,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,22 +32,25 @@ import (
 type figures map[string]float64
 
 var (
-	endpoint = flag.String("endpoint", "", "client address of the server")
-	keys     = flag.Int("keys", 1_000_000, "keys of the large store")
-	size     = flag.Int("size", 1000, "bytes per value")
-	seconds  = flag.Float64("seconds", 20, "length of the load calm")
-	leases   = flag.Int("leases", 20_000, "leases that expire together")
+	endpoints = flag.String("endpoints", "", "client addresses of the members; all loads but second use only the first")
+	keys      = flag.Int("keys", 1_000_000, "keys of the large store")
+	size      = flag.Int("size", 1000, "bytes per value")
+	seconds   = flag.Float64("seconds", 20, "length of the load calm")
+	leases    = flag.Int("leases", 20_000, "leases that expire together")
+	requests  = flag.Int("requests", 10_000, "of the load kubernetes")
 
 	loads = map[string]func() figures{
 		"ready": ready, "calm": calm, "load": load, "count": count, "pages": pages, "scattered": scattered,
-		"overwrite": overwrite, "compact": compact, "expiry": expiry,
+		"overwrite": overwrite, "compact": compact, "expiry": expiry, "second": second, "objects": objects,
+		"kubernetes": kubernetes,
 	}
 
-	ctx   = context.Background()
-	kv    pb.KVClient
-	lease pb.LeaseClient
-	text  []byte
-	probe = []byte("probe")
+	ctx     = context.Background()
+	members []*grpc.ClientConn
+	kv      pb.KVClient
+	lease   pb.LeaseClient
+	text    []byte
+	probe   = []byte("probe")
 )
 
 const (
@@ -62,21 +66,29 @@ func main() {
 		log.Fatalf("unknown load %q", flag.Arg(0))
 	}
 	debug.SetGCPercent(2000) // the live heap is tiny, and the server needs the CPU
-	retry := backoff.Config{BaseDelay: 10 * time.Millisecond, Multiplier: 1, MaxDelay: 10 * time.Millisecond}
-	conn := must(grpc.NewClient(*endpoint, grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: time.Minute}),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<30))))
-	kv, lease = pb.NewKVClient(conn), pb.NewLeaseClient(conn)
-	text = bytes.Repeat([]byte(`{"kind":"Pod","spec":{"image":"app"}}`), *size/37+1)[:*size]
+	for endpoint := range strings.SplitSeq(*endpoints, ",") {
+		members = append(members, connect(endpoint))
+	}
+	kv, lease = pb.NewKVClient(members[0]), pb.NewLeaseClient(members[0])
+	text = bytes.Repeat([]byte(`{"kind":"Pod","spec":{"image":"app"}}`), max(*size, largestObject)/37+1)
 	ready() // no load measures the connection
 	must(os.Stdout.Write(must(json.Marshal(run()))))
 }
 
-// ready waits for the answer to a linearizable read, and returns the time since 1970.
+func connect(endpoint string) *grpc.ClientConn {
+	retry := backoff.Config{BaseDelay: 10 * time.Millisecond, Multiplier: 1, MaxDelay: 10 * time.Millisecond}
+	return must(grpc.NewClient(endpoint, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: time.Minute}),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<30))))
+}
+
+// ready waits until each member has answered a linearizable read, and returns the time since 1970.
 func ready() figures {
-	insist(func(limited context.Context) error {
-		_, err := kv.Range(limited, &pb.RangeRequest{Key: probe}, grpc.WaitForReady(true))
-		return err
+	parallel(len(members), len(members), func(i int) {
+		insist(func(limited context.Context) error {
+			_, err := pb.NewKVClient(members[i]).Range(limited, &pb.RangeRequest{Key: probe}, grpc.WaitForReady(true))
+			return err
+		})
 	})
 	return figures{"at": float64(time.Now().UnixMicro()) / 1000}
 }
@@ -86,7 +98,7 @@ func calm() figures {
 	random, tick := source(0), time.Tick(5*time.Millisecond)
 	times := make([]float64, max(1, int(*seconds*200)))
 	for i := range times {
-		put := &pb.PutRequest{Key: fmt.Appendf(nil, "/calm/%d", random.Uint64()%500), Value: value(random)}
+		put := &pb.PutRequest{Key: fmt.Appendf(nil, "/calm/%d", random.Uint64()%500), Value: value(random, *size)}
 		<-tick
 		times[i] = millis(func() {
 			if i%4 == 0 {
@@ -178,7 +190,7 @@ func write(n, seed int) {
 		random, txn := source(seed+i), &pb.TxnRequest{}
 		for k := i * batch; k < min(n, (i+1)*batch); k++ {
 			key := fmt.Appendf(nil, "%s/pod-%08x", namespace(k%namespaces), uint32(k)*2654435761)
-			put := &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: key, Value: value(random)}}
+			put := &pb.RequestOp_RequestPut{RequestPut: &pb.PutRequest{Key: key, Value: value(random, *size)}}
 			txn.Success = append(txn.Success, &pb.RequestOp{Request: put})
 		}
 		must(kv.Txn(ctx, txn))
@@ -236,8 +248,8 @@ func source(seed int) *rand.ChaCha8 {
 }
 
 // value is one third random and two thirds repeated text.
-func value(random *rand.ChaCha8) []byte {
-	v := bytes.Clone(text)
+func value(random *rand.ChaCha8, length int) []byte {
+	v := bytes.Clone(text[:length])
 	must(random.Read(v[:len(v)/3]))
 	return v
 }
@@ -268,7 +280,7 @@ func quantile(values []float64, q float64) float64 {
 
 func expect(wanted, found int) {
 	if found != wanted {
-		log.Fatalf("found %d keys instead of %d", found, wanted)
+		log.Fatalf("found %d keys or events instead of %d", found, wanted)
 	}
 }
 
