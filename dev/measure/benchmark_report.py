@@ -5,103 +5,60 @@ from __future__ import annotations
 
 import json
 import math
+import re
 import statistics
 from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
+from benchmark_figures import DEFAULTS, HEADLINES, ROWS, TARGETS, Figure
+from benchmark_sides import UNKNOWN
 from pair import Figures
 
 BEGIN = "<!-- begin of the part that dev/measure/benchmark writes -->\n"
 END = "<!-- end of the part that dev/measure/benchmark writes -->\n"
-WORKLOADS = {
-    "calm": "new server, 200 requests/s for {seconds:g} s",
-    "first": "first {puts:,} puts of 100 clients",
-    "put1": "warm, 1 client, put",
-    "put1000": "warm, 1,000 clients, put",
-    "get1000": "warm, 1,000 clients, get",
-    "three": "three members, 1,000 clients, get",
-    "watch": "one key, 1,000 watchers",
-    "load": "load of all keys",
-    "count": "count of all keys",
-    "pages": "100 pages of 500 keys",
-    "scattered": "1,000 scattered keys",
-    "compact": "compaction, a quarter overwritten",
-    "idle": "then idle for {idle:g} s",
-    "expiry": "{leases:,} leases expire together",
-    "killed": "restart after SIGKILL",
-    "stopped": "restart after SIGTERM",
-}
-# Name in the results, label, unit, and the target for Quorate divided by etcd. More is better only for a unit /s.
-FIGURES = (
-    ("calm.start", "start", "ms", None),
-    ("calm.cpu", "CPU", "s", 1.2),
-    ("calm.p50", "p50", "ms", 1.1),
-    ("calm.p99", "p99", "ms", 1.5),
-    ("calm.memory", "resident memory", "MiB", 3),
-    ("first.throughput", "throughput", "/s", 1.2),
-    ("first.p99", "p99", "ms", 1.0),
-    ("put1.p50", "p50", "ms", 0.6),
-    ("put1000.throughput", "throughput", "/s", 2.5),
-    ("put1000.cpu", "CPU per request", "µs", 0.2),
-    ("get1000.throughput", "throughput", "/s", 2.2),
-    ("get1000.cpu", "CPU per request", "µs", 0.2),
-    ("three.throughput", "throughput", "/s", 1.6),
-    ("three.cpu", "CPU per request", "µs", 0.45),
-    ("watch.throughput", "events", "/s", 1.5),
-    ("load.time", "time", "ms", None),
-    ("load.cpu", "CPU", "s", None),
-    ("load.longest_put", "longest put", "ms", None),
-    ("load.memory", "anonymous memory", "MiB", None),
-    ("count.time", "time", "ms", 0.003),
-    ("pages.time", "time", "ms", 0.04),
-    ("scattered.cpu", "CPU", "ms", 0.3),
-    ("compact.time", "time", "ms", 0.3),
-    ("compact.longest_put", "longest put", "ms", None),
-    ("idle.memory", "anonymous memory", "MiB", None),
-    ("idle.disk", "size on disk", "MiB", 0.5),
-    ("expiry.time", "time", "ms", 0.2),
-    ("killed.time", "time", "ms", 0.25),
-    ("stopped.exit", "time to exit", "ms", None),
-    ("stopped.time", "time", "ms", 0.25),
-)
-# The README has these figures, and all in which etcd is ahead.
-HEADLINES = ("put1000.throughput", "get1000.throughput", "compact.time", "idle.disk", "killed.time")
-UNKNOWN = "unknown"
+FIGURES = {f"{row}.{figure.key}": figure for row, (_, figures) in ROWS.items() for figure in figures}
+MARGIN, NOISY_MARGIN = 1.15, 1.5  # the factor by which a figure may be worse than that of an earlier commit
 
 
 @dataclass(frozen=True)
 class Line:
-    """One figure of both sides."""
+    """One figure of Quorate and of another side."""
 
     name: str
     workload: str
-    label: str
-    unit: str
-    target: float | None
-    etcd: float
+    figure: Figure
+    other: float
     quorate: float
 
     @property
+    def row(self) -> str:
+        return self.name.partition(".")[0]
+
+    @property
     def ratio(self) -> float:
-        return self.quorate / self.etcd
+        """Quorate divided by the other side, as it is printed."""
+        return float(f"{self.quorate / self.other:.3g}")
 
     @property
     def behind(self) -> bool:
         return self.advantage(self.ratio) < 1
 
+    def words(self) -> list[str]:
+        return [f"`{self.row}`: {self.workload}", self.figure.label]
+
     def amounts(self) -> list[str]:
-        return [amount(value, self.unit) for value in (self.etcd, self.quorate)]
+        return [amount(value, self.figure.unit) for value in (self.other, self.quorate)]
 
     def advantage(self, ratio: float) -> float:
-        """Returns how many times better than etcd a ratio is."""
-        return ratio if self.unit == "/s" else 1 / ratio
+        """Returns how many times better than the other side a ratio is."""
+        return ratio if self.figure.unit == "/s" else 1 / ratio if ratio else math.inf
 
     def goal(self) -> str:
-        if self.target is None:
+        if (target := TARGETS.get(self.name)) is None:
             return ""
-        missed = self.advantage(self.ratio) < self.advantage(self.target)
-        return f"{'≥' if self.unit == '/s' else '≤'} {self.target:g}{', missed' * missed}"
+        missed = self.advantage(self.ratio) < self.advantage(target)
+        return f"{'≥' if self.figure.unit == '/s' else '≤'} {target:g}{', missed' * missed}"
 
 
 def number(value: float) -> str:
@@ -119,7 +76,7 @@ def median(result: Figures, name: str, side: str) -> float:
 
 
 def workload(name: str, setup: Figures) -> str:
-    return WORKLOADS[name.partition(".")[0]].format(**setup)
+    return ROWS[name.partition(".")[0]][0].format(**setup)
 
 
 def table(head: list[str], rows: list[list[str]]) -> str:
@@ -130,40 +87,37 @@ def table(head: list[str], rows: list[list[str]]) -> str:
 
 def conditions(setup: Figures) -> str:
     """Returns the command and the machine."""
-    defaults = {"keys": 1_000_000, "size": 1000, "storage": "rocksdb", "scale": 1, "pairs": 2}
-    flags = "".join(f" --{name} {setup[name]}" for name, default in defaults.items() if setup[name] != default)
+    flags = "".join(f" --{name} {setup[name]}" for name, default in DEFAULTS.items() if setup[name] != default)
     flags = " --alone" * setup["alone"] + flags + " --record DIR" * setup["recorded"]
     return f"`dev/measure/benchmark{flags}` on {setup['hardware']}, with Java {setup['java']} and `{setup['storage']}`."
 
 
-def commits(result: Figures) -> str:
-    """Names the commit of most figures, and then each figure that was measured on another one."""
-    measured = [(name, label, result["commits"][name]) for name, label, _, _ in FIGURES if name in result["commits"]]
-    counts = Counter(commit for _, _, commit in measured)
+def commits(result: Figures, side: str = "quorate") -> str:
+    """Names the commit of most rows, and then each row that was measured on another one."""
+    measured = dict.fromkeys(
+        (name.partition(".")[0], result["commits"][name][side])
+        for name in FIGURES
+        if side in result["figures"].get(name, {})
+    )
     parts: list[str] = []
-    for commit, _ in counts.most_common():
-        labels: dict[str, list[str]] = {}
-        for name, label, own in measured:
-            if own == commit:
-                labels.setdefault(workload(name, result["setup"]), []).append(label)
-        figures = " and ".join(f'"{name}" ({", ".join(words)})' for name, words in labels.items())
-        parts.append(f"{commit} for {figures}" if parts else commit)
-    return f"Commit {'; '.join(parts)}."
+    for commit, _ in Counter(commit for _, commit in measured).most_common():
+        rows = ", ".join(f"`{row}`" for row, own in measured if own == commit)
+        parts.append(f"{commit} for {rows}" if parts else commit)
+    return "; ".join(parts)
 
 
 def caption(result: Figures) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    return f"{conditions(result['setup'])}\n{commits(result)}\n{store}\n\n"
+    return f"{conditions(result['setup'])}\nCommit {commits(result)}.\n{store}\n\n"
 
 
-def compare(result: Figures) -> list[Line]:
-    """Returns the figures that both sides have."""
-    lines = []
-    for name, label, unit, target in FIGURES:
-        etcd, quorate = (median(result, name, side) for side in ("etcd", "quorate"))
-        if etcd and quorate:
-            lines.append(Line(name, workload(name, result["setup"]), label, unit, target, etcd, quorate))
-    return lines
+def compare(result: Figures, side: str = "etcd") -> list[Line]:
+    """Returns the figures that both Quorate and the other side have."""
+    return [
+        Line(name, workload(name, result["setup"]), figure, other, median(result, name, "quorate"))
+        for name, figure in FIGURES.items()
+        if (other := median(result, name, side)) and "quorate" in result["figures"][name]
+    ]
 
 
 def comparison(result: Figures, targets: bool) -> str:
@@ -171,20 +125,48 @@ def comparison(result: Figures, targets: bool) -> str:
     rows = []
     for line in compare(result):
         ratio = f"**{number(line.ratio)}**" if line.behind else number(line.ratio)
-        rows.append([line.workload, line.label, *line.amounts(), ratio] + [line.goal()] * targets)
-    return caption(result) + table(
-        ["Workload", "Figure", "etcd", "Quorate", "Quorate / etcd"] + ["Target"] * targets, rows
+        rows.append([*line.words(), *line.amounts(), ratio] + [line.goal()] * targets)
+    return caption(result) + table(["Row", "Figure", "etcd", "Quorate", "Quorate / etcd"] + ["Target"] * targets, rows)
+
+
+def ahead(result: Figures) -> str:
+    """Lists each figure in which etcd is ahead. Memory is one item, since it concerns most rows."""
+    lines, items = compare(result), dict[str, list[str]]()
+    behind = [line for line in lines if line.behind]
+    for line in sorted(behind, key=lambda line: line.figure.label == "peak memory"):
+        if line.figure.label == "peak memory":
+            items.setdefault("peak memory", []).append(f"`{line.row}` {number(line.ratio)}")
+        else:
+            items.setdefault(line.words()[0], []).append(f"{line.figure.label} {number(line.ratio)}")
+    count = f"etcd is ahead in {len(behind)} of {len(lines)} figures. The numbers are Quorate divided by etcd.\n\n"
+    return count + "".join(f"- {subject}: {', '.join(ratios)}\n" for subject, ratios in items.items())
+
+
+def worse(result: Figures) -> str:
+    """Lists the figures that are worse than those of the earlier commit by more than the noise."""
+    lines = compare(result, "earlier")
+    rows = [
+        [*line.words(), *line.amounts(), number(line.ratio)]
+        for line in lines
+        if line.advantage(line.ratio) * (NOISY_MARGIN if line.figure.noisy else MARGIN) < 1
+    ]
+    summary = (
+        f"Beside {commits(result, 'earlier')}, {len(rows)} of {len(lines)} figures are worse by a factor above "
+        f"{MARGIN} ({NOISY_MARGIN} for p99, longest puts, starts and exits).\n"
     )
+    if lacking := dict.fromkeys(line.row for line in compare(result) if "earlier" not in result["figures"][line.name]):
+        summary += f"Not measured beside it: {' '.join(lacking)}\n"
+    return summary + (f"\n{table(['Row', 'Figure', 'Earlier', 'Now', 'Now / earlier'], rows)}" if rows else "")
 
 
 def headlines(result: Figures) -> str:
     """The table of the README. The better value is bold."""
     rows = []
     for line in sorted(compare(result), key=lambda line: line.behind):
-        if line.behind or line.name in HEADLINES:
+        if line.name in HEADLINES:
             etcd, quorate = line.amounts()
             values = [f"**{etcd}**", quorate] if line.behind else [etcd, f"**{quorate}**"]
-            rows.append([line.workload, line.label, *values])
+            rows.append([line.workload, line.figure.label, *values])
     return caption(result) + table(["Workload", "Figure", "etcd", "Quorate"], rows)
 
 
@@ -192,20 +174,24 @@ def growth(results: list[Figures]) -> str:
     """One column for each result without etcd."""
     results = sorted(results, key=lambda result: result["setup"]["keys"])
     rows = []
-    for name, label, unit, _ in FIGURES:
+    for name, (_, label, unit, _) in FIGURES.items():
         if any(values := [median(result, name, "quorate") for result in results]):
             cells = [amount(value, unit) if value else "" for value in values]
             rows.append([workload(name, results[0]["setup"]), label, *cells])
     heads = ["{keys:,} keys of {size:,} bytes".format(**result["setup"]) for result in results]
-    commands = "".join(f"- {conditions(result['setup'])} {commits(result)}\n" for result in results)
+    commands = "".join(f"- {conditions(result['setup'])} Commit {commits(result)}.\n" for result in results)
     return f"### Quorate alone\n\n{commands}\n{table(['Workload', 'Figure', *heads], rows)}"
 
 
 def chart(lines: list[Line]) -> str:
-    """Bars on a logarithmic axis from 8 times worse to 32 times better. Longer bars are cut."""
+    """Bars on a logarithmic axis from 8 times worse to 32 times better. Longer bars are cut.
+
+    It has the first figure of each row, the headlines, and the figures with a target.
+    """
+    lines = [line for line in lines if line.figure == ROWS[line.row][1][0] or line.name in (*HEADLINES, *TARGETS)]
 
     def x(advantage: float) -> int:
-        return round(590 + 45 * min(5, max(-3, math.log2(advantage))))
+        return round(590 + 45 * math.log2(min(32, max(1 / 8, advantage))))
 
     def text(left: int, top: int, anchor: str, words: str) -> str:
         return f'<text x="{left}" y="{top}" text-anchor="{anchor}">{words}</text>'
@@ -225,7 +211,7 @@ def chart(lines: list[Line]) -> str:
         parts.append(text(x(2**power), 38, "middle", f"{2 ** abs(power)}&#215;"))
     for i, line in enumerate(lines):
         top, end = 60 + 20 * i, x(line.advantage(line.ratio))
-        parts.append(text(x(1 / 8) - 10, top + 4, "end", f"{line.workload}: {line.label}"))
+        parts.append(text(x(1 / 8) - 10, top + 4, "end", f"{line.workload}: {line.figure.label}"))
         colour = "#0072b2" if end > x(1) else "#d55e00"
         parts.append(f'<path d="M{x(1)} {top}H{end}" stroke="{colour}" stroke-width="12"/>')
         parts.append(text(870, top + 4, "end", number(line.ratio)))
@@ -233,24 +219,23 @@ def chart(lines: list[Line]) -> str:
 
 
 def merge(files: list[Path]) -> list[Figures]:
-    """Returns one result for each setup, with the commit of each figure. A later file replaces earlier figures."""
+    """Returns one result for each setup, with the commits of each figure. A later file replaces earlier figures."""
     merged: dict[str, Figures] = {}
     for file in files:
         saved = json.loads(file.read_text())
         empty = {"setup": saved["setup"], "figures": {}, "commits": {}}
         result = merged.setdefault(json.dumps(saved["setup"], sort_keys=True), empty)
         result["figures"].update(saved["figures"])
-        result["commits"].update(dict.fromkeys(saved["figures"], saved.get("commit", UNKNOWN)))
+        result["commits"].update(dict.fromkeys(saved["figures"], saved["commits"]))
     return list(merged.values())
 
 
-def with_part(page: Path, parts: list[str]) -> str:
-    """Returns the text of a page with a new generated part."""
-    before, _, rest = page.read_text(encoding="utf-8").partition(BEGIN)
-    _, end, after = rest.partition(END)
-    if not end:
-        raise ValueError(f"{page} lacks the lines {BEGIN.strip()} and {END.strip()}")
-    return before + "\n".join([BEGIN, *parts, END]) + after
+def with_parts(page: Path, *parts: list[str]) -> str:
+    """Returns the text of a page with new generated parts."""
+    kept = re.split(f"(?s){re.escape(BEGIN)}.*?{re.escape(END)}", page.read_text(encoding="utf-8"))
+    if len(kept) != len(parts) + 1:
+        raise ValueError(f"{page} must have {len(parts)} of the parts from {BEGIN.strip()} to {END.strip()}")
+    return kept[0] + "".join("\n".join([BEGIN, *part, END]) + rest for part, rest in zip(parts, kept[1:], strict=True))
 
 
 def report(files: list[Path], top: Path | None) -> None:
@@ -262,19 +247,20 @@ def report(files: list[Path], top: Path | None) -> None:
         raise ValueError(f"results of different setups cannot share a table:\n{setups}")
     alone = [result for result in results if result["setup"]["alone"]]
     last = [growth(alone)] if alone else []
-    print(*(comparison(result, targets=True) for result in paired), *last, sep="\n", end="")
+    changes = [worse(result) for result in results if compare(result, "earlier")]
+    print(*(comparison(result, targets=True) for result in paired), *last, *changes, sep="\n", end="")
     if not top:
         return
-    if any(UNKNOWN in result["commits"].values() for result in results):
-        raise ValueError('a result names no commit; measure a checkout or a package, or add "commit" to its file')
+    if any(sides["quorate"] == UNKNOWN for result in results for sides in result["commits"].values()):
+        raise ValueError('a result names no commit; measure a checkout or a package, or edit "commits" in its file')
     if not paired:
         raise ValueError("the documents need a result beside etcd; add its file to --report")
     page, readme = top / "docs/performance.md", top / "README.md"
-    picture = "![The ratios of the table below](performance.svg)\n"
+    picture = "![The main ratios of the table below](performance.svg)\n"
     texts = {
-        page: with_part(page, [picture, comparison(paired[0], targets=False), *last]),
+        page: with_parts(page, [ahead(paired[0])], [picture, comparison(paired[0], targets=False), *last]),
         page.with_suffix(".svg"): chart(compare(paired[0])),
-        readme: with_part(readme, [headlines(paired[0])]),
+        readme: with_parts(readme, [headlines(paired[0]), ahead(paired[0])]),
     }
     for path, text in texts.items():
         path.write_text(text, encoding="utf-8")

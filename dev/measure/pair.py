@@ -269,7 +269,22 @@ class Cluster:
         self.side, self.command, self.root, self.options = side, command, root, options
         self.ports = [(port + 2 * i, port + 2 * i + 1) for i in range(options.members)]
         self.endpoints = ",".join(f"127.0.0.1:{client}" for client, _ in self.ports)
+        self.schemes = ("http", "http")  # for clients and for peers
         self.pids: list[int] = []
+
+    def identities(self) -> list[dict[str, str | Path]]:
+        """Returns the flags of each member that the server and the restore of a snapshot have in common."""
+        urls = {f"{self.side}{i}": f"{self.schemes[1]}://127.0.0.1:{port}" for i, (_, port) in enumerate(self.ports, 1)}
+        return [
+            {
+                "name": name,
+                "data-dir": self.root / "data" / name,
+                "initial-advertise-peer-urls": url,
+                "initial-cluster": ",".join(f"{other}={peer}" for other, peer in urls.items()),
+                "initial-cluster-token": f"pair-{self.side}",
+            }
+            for name, url in urls.items()
+        ]
 
     def launch(self) -> None:
         """Starts the members, on their data if they have run before."""
@@ -277,24 +292,17 @@ class Cluster:
         (self.root / "data").mkdir(parents=True, exist_ok=True)
         for port in (port for pair in self.ports for port in pair):
             socket.create_server(("127.0.0.1", port)).close()  # fails if it is taken
-        members = {
-            f"{self.side}{i}": [f"http://127.0.0.1:{port}" for port in pair] for i, pair in enumerate(self.ports, 1)
-        }
-        for name, (client, peer) in members.items():
-            flags = {
-                "name": name,
-                "data-dir": self.root / "data" / name,
+        for identity, (port, _) in zip(self.identities(), self.ports, strict=True):
+            client = f"{self.schemes[0]}://127.0.0.1:{port}"
+            flags = identity | {
                 "quota-backend-bytes": 8 * 2**30,
                 "listen-client-urls": client,
                 "advertise-client-urls": client,
-                "listen-peer-urls": peer,
-                "initial-advertise-peer-urls": peer,
-                "initial-cluster": ",".join(f"{other}={urls[1]}" for other, urls in members.items()),
+                "listen-peer-urls": identity["initial-advertise-peer-urls"],
                 "initial-cluster-state": "new",
-                "initial-cluster-token": f"pair-{self.side}",
             }
             argv = self.command[1] + [f"--{flag}={value}" for flag, value in flags.items()]
-            with open(self.root / f"{name}.log", "wb") as log:
+            with open(self.root / f"{identity['name']}.log", "wb") as log:
                 child = spawn(
                     argv, env=self.command[0], cwd=self.root, stdin=subprocess.DEVNULL, stdout=log, stderr=log
                 )
@@ -304,11 +312,16 @@ class Cluster:
         logs = "".join(log.read_text(errors="replace")[-800:] for log in sorted(self.root.glob("*.log")))
         return Failure(f"server {self.side} {text}; its log ends:\n{logs}")
 
-    def ask(self, *words: str, stdin: str = "", must: bool = True) -> Any:  # noqa: ANN401 (any JSON value)
+    def ask(self, *words: str, stdin: str = "", must: bool = True, limit: int = 5) -> Any:  # noqa: ANN401 (any JSON value)
         """Returns the output of etcdctl, or None if it fails and need not succeed."""
-        flags = [f"--endpoints={self.endpoints}", "--dial-timeout=2s", "--command-timeout=5s", "--write-out=json"]
+        flags = [
+            f"--endpoints={self.endpoints}",
+            "--dial-timeout=2s",
+            f"--command-timeout={limit}s",
+            "--write-out=json",
+        ]
         env, program = self.options.etcdctl
-        code, out, err, _ = call([*program, *words, *flags], 30, env, stdin)
+        code, out, err, _ = call([*program, *words, *flags], 6 * limit, env, stdin)
         if code and must:
             raise self.failure(f"does not answer etcdctl {' '.join(words)}: {err.strip()[-300:]}")
         return None if code else json.loads(out)
@@ -333,7 +346,8 @@ class Cluster:
         return int(self.ask("get", "pair/none")["header"]["revision"])
 
     def preload(self) -> None:
-        """`pair/one` and `range/0000` … `range/0999`, 256 B each, by transactions of 100 puts."""
+        """The keys of FILL; `pair/one` and `range/0000` … `range/0999`, 256 B each, by transactions of 100 puts."""
+        drive(self, FILL.arguments(FILL.total))
         keys = [f"range/{i:04}" for i in range(1000)] + ["pair/one"]
         for i in range(0, len(keys), 100):
             self.ask("txn", stdin="\n" + "".join(f"put {key} {'v' * 256}\n" for key in keys[i : i + 100]) + "\n\n")
@@ -472,7 +486,6 @@ def compare(name: str, options: argparse.Namespace, root: Path) -> Figures:
             cluster.launch()
             cluster.await_ready()
             if load.preload:
-                drive(cluster, FILL.arguments(FILL.total))
                 cluster.preload()
             result["cold"][side] = measure(cluster, load, warm, f"{name} cold")
         result["versions"] = {cluster.side: cluster.version for cluster in sides}

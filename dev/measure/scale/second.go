@@ -27,7 +27,8 @@ const (
 )
 
 // second counts the requests that new members answer in their first second. Eight clients send a mix of requests, and eight
-// more watch the same keys. Each opens a connection of its own. A request that is not answered counts with its time so far.
+// more watch the same keys. Each opens a connection of its own. In the latencies, a request that has failed counts with
+// its time limit, and one that is pending at the end with its time so far.
 func second() figures {
 	all := &tally{began: time.Now()}
 	var end context.CancelFunc
@@ -73,7 +74,6 @@ func (t *tally) send(request func(context.Context) error) bool {
 	took := millis(func() { err = request(limited) })
 	t.lock.Lock()
 	defer t.lock.Unlock()
-	t.times = append(t.times, took)
 	switch status.Code(err) {
 	case codes.OK:
 		t.answered++
@@ -82,8 +82,10 @@ func (t *tally) send(request func(context.Context) error) bool {
 	default:
 		if !t.over() {
 			t.late++
+			took = max(took, float64(requestLimit.Milliseconds()))
 		}
 	}
+	t.times = append(t.times, took)
 	return err == nil
 }
 

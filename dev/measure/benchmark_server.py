@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The members of one side of dev/measure/benchmark, and what can be measured on them."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import functools
+import json
+import os
+import re
+import shlex
+import subprocess
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+import pair
+from benchmark_sides import SCALE, Side
+from pair import Cluster, Failure, Figures
+
+LOAD_LIMIT = 3600  # seconds for one load of dev/measure/scale, or one command
+RECORDING = ["name=row", "settings=profile"]
+
+
+@functools.cache
+def certificate(folder: Path) -> tuple[Path, Path]:
+    """Returns a certificate and its key. It is its own authority, and serves members and clients alike."""
+    files = folder / "certificate.pem", folder / "key.pem"
+    subject = ["-subj", "/CN=benchmark", "-addext", "subjectAltName=IP:127.0.0.1"]
+    argv = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", *subject]
+    code, _, err, _ = pair.call([*argv, "-out", str(files[0]), "-keyout", str(files[1])], 60, pair.ENVIRONMENT)
+    if code:
+        raise Failure(f"openssl cannot create a certificate: {err.strip()[-300:]}")
+    return files
+
+
+class Server(Cluster):
+    """One member or three, not yet started. `tls` is "clients" or "peers" for those that use TLS with certificates."""
+
+    def __init__(self, programs: Side, port: int, folder: Path, members: int, tls: str) -> None:
+        self.programs, self.tls = programs, tls
+        server, client = [str(programs.server), *programs.flags], []
+        if tls:
+            (public, key), prefix = certificate(folder), "--peer-" if tls == "peers" else "--"
+            server += [f"{prefix}cert-file={public}", f"{prefix}key-file={key}", f"{prefix}trusted-ca-file={public}"]
+            server += [f"{prefix}client-cert-auth"]
+            client = [f"--cert={public}", f"--key={key}", f"--cacert={public}"] if tls == "clients" else []
+        tools = argparse.Namespace(
+            members=members,
+            exclusive=False,
+            bench=(pair.ENVIRONMENT, [str(pair.ETCD / "etcd-benchmark"), *client]),
+            etcdctl=(pair.ENVIRONMENT, [str(pair.ETCD / "etcdctl"), *client]),
+        )
+        super().__init__(programs.name, (pair.ENVIRONMENT, server), port, folder / programs.name, tools)
+        self.schemes = ("https" if tls == "clients" else "http", "https" if tls == "peers" else "http")
+
+    def ready(self) -> None:
+        if self.tls == "clients":
+            self.await_ready()
+        else:
+            self.load("ready")
+
+    def start(self) -> float:
+        """Returns the milliseconds from the start of the processes until each has answered a linearizable read."""
+        began = time.time() * 1000
+        self.launch()
+        return float(self.load("ready")["at"]) - began
+
+    def load(self, name: str, **sizes: float) -> Figures:
+        """Runs a load of dev/measure/scale, and adds the CPU seconds of the server to its figures."""
+        argv = [str(SCALE), f"-endpoints={self.endpoints}", *(f"-{flag}={size}" for flag, size in sizes.items()), name]
+        before = pair.usage()
+        code, out, err, _ = pair.call(argv, LOAD_LIMIT, pair.ENVIRONMENT, servers=self.pids)
+        if code:
+            raise self.failure(f"failed under the load {name}: {err.strip()[-300:]}")
+        after = pair.usage()
+        return dict(json.loads(out), cpu=sum(after[pid] - before[pid] for pid in self.pids))
+
+    def tool(self, name: str, *words: str | Path, meanwhile: Callable[[], object] = tuple) -> tuple[float, float]:
+        """Runs the side's own etcdctl or etcdutl. Returns the milliseconds and its peak resident memory in MiB."""
+        argv, began = [str(word) for word in (self.programs.tools / name, *words)], time.monotonic()
+        self.root.mkdir(exist_ok=True)
+        with open(self.root / "tool.out", "w+", errors="replace") as out:
+            child = pair.spawn(argv, env=pair.ENVIRONMENT, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+            try:
+                meanwhile()
+                while not (ended := os.wait4(child.pid, os.WNOHANG))[0]:
+                    if time.monotonic() > began + LOAD_LIMIT:
+                        raise Failure(f"not finished within {LOAD_LIMIT} s: {shlex.join(argv)}")
+                    pair.pause(0.005)
+            except Failure:
+                pair.stop([child.pid])
+                raise
+            pair.LIVE.pop(child.pid).returncode = ended[1]
+            if ended[1]:
+                out.seek(0)
+                raise Failure(f"{shlex.join(argv)} failed: {out.read().strip()[-300:]}")
+        return (time.monotonic() - began) * 1000, ended[2].ru_maxrss / 1024
+
+    def hashes(self, revision: int) -> set[int]:
+        """Returns the hashes of the members' keys up to a revision."""
+        return {member["HashKV"]["hash"] for member in self.ask("endpoint", "hashkv", f"--rev={revision}", limit=600)}
+
+    def memory(self, line: str) -> float:
+        """Returns the members' sum of a line of /proc/PID/status in MiB."""
+        texts = [Path(f"/proc/{pid}/status").read_text() for pid in self.pids]
+        return sum(int(text.partition(f"{line}:")[2].split()[0]) for text in texts) / 1024
+
+    def reset_peak_memory(self) -> None:
+        for pid in self.pids:
+            Path(f"/proc/{pid}/clear_refs").write_text("5")
+
+    def store_size(self) -> float:
+        """Returns the MiB on disk, without the Raft log."""
+        blocks = 0
+        for path in (self.root / "data").rglob("*"):
+            with contextlib.suppress(FileNotFoundError):
+                blocks += 0 if path.parent.name == "wal" else path.stat().st_blocks
+        return blocks / 2048
+
+    def begin_recording(self) -> None:
+        """Begins a new flight recording, also in the processes that start from now on."""
+        java = f"{os.environ.get('QUORATE_JAVA_OPTS', '')} -XX:StartFlightRecording={','.join(RECORDING)}"
+        self.command = pair.ENVIRONMENT | {"QUORATE_JAVA_OPTS": java}, self.command[1]
+        for pid in self.pids:
+            jcmd(pid, "JFR.stop", RECORDING[0])
+            jcmd(pid, "JFR.start", *RECORDING)
+
+    def save_recording(self, stem: Path) -> None:
+        for i, pid in enumerate(self.pids, 1):
+            name = f"{stem}-{i}" if len(self.pids) > 1 else stem
+            jcmd(pid, "JFR.dump", RECORDING[0], f'filename="{name}.jfr"')
+
+
+def jcmd(pid: int, *words: str) -> None:
+    """Calls the jcmd of the JDK that runs the process."""
+    program = Path(f"/proc/{pid}/exe").resolve().with_name("jcmd")
+    code, out, err, _ = pair.call([str(program), str(pid), *words], 120, pair.ENVIRONMENT)
+    if code or not re.search("(Started|Stopped|Dumped) recording", out):
+        raise Failure(f"jcmd {' '.join(words)}: {out}{err}")

@@ -1,0 +1,87 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Builds the programs that dev/measure/benchmark compares: etcd, this checkout, and an earlier commit."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+
+from pair import ETCD
+
+TOP = Path(__file__).resolve().parents[2]
+BUILT = TOP / "target/benchmark"
+SCALE = BUILT / "scale"
+DIST = "dist/target/quorate"
+UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True)
+class Side:
+    """The programs of one side. `flags` are for the server and for the restore of a snapshot."""
+
+    name: str
+    commit: str
+    server: Path
+    tools: Path  # the folder of etcdctl and etcdutl
+    flags: tuple[str, ...] = ()
+
+
+def run(*argv: str | Path) -> None:
+    variables = os.environ | {"CGO_ENABLED": "0", "QUORATE_AUTO_ARCHIVE": "false"}
+    subprocess.run(argv, stdout=sys.stderr, env=variables, check=True)
+
+
+def build_tools() -> None:
+    run(TOP / "dev/install-etcd", "3.7.1")
+    run("go", "build", "-C", TOP / "dev/measure/scale", "-trimpath", "-o", SCALE)
+
+
+def etcd() -> Side:
+    return Side("etcd", "3.7.1", ETCD / "etcd", ETCD)
+
+
+def quorate(dist: Path | None, storage: str) -> Side:
+    """Returns the side of a distribution, or of this checkout."""
+    if not dist:
+        run(TOP / "quorated", "--version")  # builds
+    return distribution("quorate", dist or TOP / DIST, storage, UNKNOWN)
+
+
+def earlier(source: str, storage: str) -> Side:
+    """Returns the side of a distribution's folder, or of a commit."""
+    dist = Path(source).resolve() if Path(source, "bin/quorated").exists() else build_commit(source)
+    return distribution("earlier", dist, storage, dist.name)
+
+
+def distribution(name: str, dist: Path, storage: str, unnamed: str) -> Side:
+    """The commit has the suffix .dirty if there were changes, and is `unnamed` if the distribution does not name it."""
+    commit = re.search(r"\+\d{14}\.([0-9a-f]{8}\S*)", (dist / "VERSION").read_text())
+    # A distribution that was moved starts slowly, and would create its class archives during the measurement.
+    if (archiver := dist / "bin/quorate-archive-classes").exists():
+        run(archiver)
+    flags = (f"--storage={storage}",)
+    return Side(name, commit[1] if commit else unnamed, dist / "bin/quorated", dist / "compat", flags)
+
+
+def build_commit(name: str) -> Path:
+    """Builds a commit in a temporary checkout, unless its distribution is there from an earlier run."""
+    query = ["git", "-C", str(TOP), "rev-parse", "--verify", "--quiet", "--short=8", f"{name}^{{commit}}"]
+    commit = subprocess.run(query, stdout=subprocess.PIPE, text=True).stdout.strip()
+    if not commit:
+        raise ValueError(f"{name} is neither a commit of this repository nor a folder with bin/quorated")
+    if not (BUILT / commit).exists():
+        with tempfile.TemporaryDirectory(prefix="checkout-") as checkout:
+            run("git", "clone", "--quiet", "--shared", "--no-checkout", TOP, checkout)
+            run("git", "-C", checkout, "checkout", "--quiet", "--detach", commit)
+            run(Path(checkout, "quorated"), "--version")  # builds
+            partial = BUILT / f"{commit}.partial"
+            shutil.rmtree(partial, ignore_errors=True)
+            shutil.copytree(Path(checkout, DIST), partial, symlinks=True)
+            partial.rename(BUILT / commit)
+    return BUILT / commit
