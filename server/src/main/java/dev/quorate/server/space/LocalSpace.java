@@ -36,6 +36,8 @@ final class LocalSpace {
     private final Clock clock;
     private final Executor thread;
     private final boolean merges;
+    private final boolean freesOnCommit;
+    private long committedCompaction; // a revision
     private volatile boolean diskFull;
     private boolean hadAlarm;
     private boolean raising;
@@ -48,8 +50,9 @@ final class LocalSpace {
         this.clock = clock;
         this.thread = thread;
         state = member.state();
-        merges = volume.reserveBytes() > 0
-                && member.settings().config().storage().engine().equals("rocksdb");
+        String engine = member.settings().config().storage().engine();
+        merges = volume.reserveBytes() > 0 && engine.equals("rocksdb");
+        freesOnCommit = engine.equals("bbolt");
     }
 
     boolean hasAlarm() {
@@ -99,9 +102,16 @@ final class LocalSpace {
         if (defragmenting || member.maintenance().isDefragmenting()) {
             return sizes(freeBytes(), Work.DEFRAGMENTING);
         }
+        long revision = state.store().compactRevision();
         boolean compacted = state.compactor().whenDone().isDone();
+        if (compacted && freesOnCommit && revision != committedCompaction) {
+            state.engine().flush(); // until then, the removed rows count as used
+            committedCompaction = revision;
+        }
         Usage usage = sizes(freeBytes(), Work.NONE);
-        if (!compacted || !state.compactor().whenDone().isDone()) {
+        if (!compacted
+                || usage.compacted() != revision
+                || !state.compactor().whenDone().isDone()) {
             return usage.with(Work.COMPACTING);
         }
         return pause.lasts(usage, hasAlarm(), clock.monotonicNanos()) ? usage.with(Work.PAUSING) : usage;
