@@ -9,9 +9,11 @@ import dev.quorate.Txn;
 import dev.quorate.UnknownOutcomeException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
@@ -95,10 +97,15 @@ class SpaceIT {
 
     @Test
     void aClusterRecoversFromItsQuotaAndDefragmentsItsLeaderLast() {
-        startThree(SMALL_QUOTA, "");
+        Map<String, String> lateCommits = new HashMap<>(SMALL_QUOTA);
+        lateCommits.put("backend-batch-interval", "10m"); // as on a busy disk
+        startThree(lateCommits, "");
         try (Quorate store = clientOf(members.get(0))) {
             long term = store.services().maintenance().status().join().raftTerm();
-            recovers(store, "delete keys");
+            int stored = fill(store, "delete keys");
+            // Rows that are removed before their commit never reach the file, and leave nothing to defragment.
+            members.forEach(SpaceIT::commit);
+            acceptsWritesAfterDeletion(store, stored);
             var status = store.services().maintenance().status().join();
             String leader = store.services().cluster().memberList(true).join().members().stream()
                     .filter(member -> member.id() == status.leader())
@@ -145,7 +152,10 @@ class SpaceIT {
     }
 
     private void recovers(Quorate store, String reason) {
-        int stored = fill(store, reason);
+        acceptsWritesAfterDeletion(store, fill(store, reason));
+    }
+
+    private void acceptsWritesAfterDeletion(Quorate store, int stored) {
         assertThat(stored).isGreaterThan(10);
         assertThat(store.list("blob/").count()).isGreaterThanOrEqualTo(stored);
         store.deletePrefix("blob/");
@@ -168,6 +178,19 @@ class SpaceIT {
                 return stored;
             }
         }
+    }
+
+    /** A physical compaction ends with a commit, also if its revision is already compacted. */
+    private static void commit(RunningMember member) {
+        Conditions.await(
+                "a commit",
+                () -> member.services()
+                        .kv()
+                        .compact(new CompactionRequest(1, true))
+                        .handle((done, failure) -> failure == null
+                                || (EtcdException.causeOf(failure) instanceof EtcdException e
+                                        && e.is(EtcdError.COMPACTED)))
+                        .join());
     }
 
     private static boolean hasAlarm(Quorate store) {
