@@ -17,6 +17,9 @@ final class RawMarshaller implements Marshaller<Bytes> {
     /** Marshaller for responses, which a server only writes. */
     static final RawMarshaller INSTANCE = new RawMarshaller(0);
 
+    /** No protobuf message starts with these bytes, because there is no wire type 7. */
+    private static final Bytes GZIP_MAGIC = Bytes.wrap(new byte[] {0x1f, (byte) 0x8b});
+
     private static final byte[] TOO_LARGE = {0};
     private static final byte[] CORRUPT = {0};
 
@@ -45,6 +48,18 @@ final class RawMarshaller implements Marshaller<Bytes> {
         return array == CORRUPT ? Status.INTERNAL.withDescription("grpc: failed to decompress the message") : null;
     }
 
+    static boolean isCompressed(Bytes message) {
+        return message.startsWith(GZIP_MAGIC);
+    }
+
+    static Bytes tooLarge() {
+        return Bytes.wrap(TOO_LARGE);
+    }
+
+    static Bytes corrupt() {
+        return Bytes.wrap(CORRUPT);
+    }
+
     @Override
     public InputStream stream(Bytes message) {
         return new Encoded(message);
@@ -58,8 +73,8 @@ final class RawMarshaller implements Marshaller<Bytes> {
     public Bytes parse(InputStream stream) {
         try {
             if (!(stream instanceof KnownLength)) {
-                byte[] message = stream.readNBytes(messageBytesMax);
-                return Bytes.wrap(stream.read() < 0 ? message : TOO_LARGE);
+                Bytes message = Bytes.wrap(stream.readAllBytes()); // is still compressed
+                return isCompressed(message) ? message : corrupt();
             }
             // readAllBytes would allocate 8 KiB even for a short message.
             byte[] message = new byte[stream.available()];

@@ -14,6 +14,8 @@ import dev.quorate.wire.rpc.Rpc;
 import dev.quorate.wire.rpc.RpcTable;
 import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
+import io.grpc.BindableService;
+import io.grpc.DecompressorRegistry;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
@@ -69,16 +71,26 @@ public final class ServiceMethods {
             ServerInterceptor memory) {
         List<ServerServiceDefinition> definitions =
                 new ArrayList<>(new ServiceMethods(services, settings, metrics, pool).defineAll());
-        definitions.add(new HealthMethods(services.health()).bindService());
-        definitions.add(ProtoReflectionServiceV1.newInstance().bindService());
+        definitions.add(takingBytes(new HealthMethods(services.health())));
+        definitions.add(takingBytes(ProtoReflectionServiceV1.newInstance()));
+        Inflation inflation = new Inflation(settings.messageBytesMax(), pool);
         LeaderGuard leaders = new LeaderGuard(services.health());
         CallCounters counters = new CallCounters(metrics, guard, settings.monitoring());
         metrics.beforeFirstRead(() -> definitions.stream()
                 .flatMap(definition -> definition.getMethods().stream())
                 .forEach(method -> counters.prepare(method.getMethodDescriptor())));
         return definitions.stream()
-                .map(definition -> ServerInterceptors.intercept(definition, leaders, memory, counters))
+                .map(definition -> ServerInterceptors.intercept(definition, leaders, memory, counters, inflation))
                 .toList();
+    }
+
+    private static ServerServiceDefinition takingBytes(BindableService service) {
+        return ServerInterceptors.useMarshalledMessages(service.bindService(), RawMarshaller.INSTANCE);
+    }
+
+    /** Returns the decompressors that a server with these services must have. */
+    public static DecompressorRegistry decompressors() {
+        return Inflation.DEFERRED;
     }
 
     /** Returns the handlers for the methods that these services lack. */
