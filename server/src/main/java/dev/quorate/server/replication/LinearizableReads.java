@@ -41,6 +41,7 @@ public final class LinearizableReads {
     private final MvccStore store;
     private final Pools pools;
     private final ReadExecutor executor;
+    private final DiskWaits diskWaits;
     private final Metrics.Counter slow;
     private final Metrics.Counter failed;
     private final FaultHandler faults;
@@ -53,6 +54,7 @@ public final class LinearizableReads {
         this.store = store;
         this.pools = environment.pools();
         this.executor = new ReadExecutor(pools.shortReads());
+        this.diskWaits = new DiskWaits(environment.clock());
         this.faults = environment.faults();
         this.slow = metrics.counter(
                 "etcd_server_slow_read_indexes_total",
@@ -72,8 +74,21 @@ public final class LinearizableReads {
      *     applied the read index in time
      */
     public <T> CompletableFuture<T> read(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
-        CompletableFuture<T> response = new CompletableFuture<>();
-        Attempt<T> attempt = new Attempt<>(response, read, isShort, pools.longReads());
+        return start(linearizable, new Attempt<>(new CompletableFuture<>(), read, isShort, pools.longReads()));
+    }
+
+    /**
+     * Executes a read of rows in storage, as {@link #read} does. While short reads wait for the disk, those of an event
+     * loop run on a pool, so that they wait side by side and delay no other call.
+     */
+    public <T> CompletableFuture<T> readRows(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
+        Attempt<T> attempt = new Attempt<>(new CompletableFuture<>(), read, isShort, pools.longReads());
+        attempt.avoidsDisk = EventLoops.current() != null;
+        return start(linearizable, attempt);
+    }
+
+    private <T> CompletableFuture<T> start(boolean linearizable, Attempt<T> attempt) {
+        CompletableFuture<T> response = attempt.response;
         if (!linearizable) {
             executor.runOrSchedule(attempt);
             return response;
@@ -98,7 +113,9 @@ public final class LinearizableReads {
         private final CompletableFuture<T> response;
         private final Supplier<T> read;
         private final Supplier<Boolean> isShort;
-        private final Executor pool;
+        private Executor pool;
+        private boolean avoidsDisk;
+        private boolean measured;
 
         // Written only by the calling thread. Other threads only compare it with themselves.
         private @Nullable Thread caller = Thread.currentThread(); // null after readIndex has returned
@@ -147,7 +164,13 @@ public final class LinearizableReads {
         @Override
         public boolean isShort() {
             try {
-                return isShort.get();
+                boolean small = isShort.get();
+                measured = small && avoidsDisk;
+                if (measured && diskWaits.areLikely()) {
+                    pool = pools.diskReads();
+                    return false;
+                }
+                return small;
             } catch (StoreReplacedException e) {
                 return false;
             } catch (RuntimeException | Error e) {
@@ -167,7 +190,7 @@ public final class LinearizableReads {
                 return;
             }
             try {
-                response.complete(read.get());
+                response.complete(measured ? diskWaits.measure(read) : read.get());
             } catch (StoreReplacedException e) {
                 store.whenReadable().whenComplete((done, failure) -> {
                     if (failure == null) {

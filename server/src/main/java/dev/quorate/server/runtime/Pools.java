@@ -9,9 +9,11 @@ import org.apiguardian.api.API;
  * bounded queue, and rejects tasks when that is full or the member has stopped.
  *
  * @param shortReads runs short reads that had to wait for a read index, except those of event loops
+ * @param diskReads runs the short reads of event loops while these are likely to wait for the disk
  * @param longReads runs large ranges and transactions, and signs tokens
  * @param maintenance runs tasks that read or write the whole store: hashes, defragmentation, snapshots and flushes
  * @param compaction runs the scans and deletions of a compaction, which are many and short, in order
  */
 @API(status = API.Status.INTERNAL)
-public record Pools(Executor shortReads, Executor longReads, Executor maintenance, Executor compaction) {}
+public record Pools(
+        Executor shortReads, Executor diskReads, Executor longReads, Executor maintenance, Executor compaction) {}

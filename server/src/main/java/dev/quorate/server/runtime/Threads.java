@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class Threads implements AutoCloseable {
     private static final int POOL_QUEUE_MAX = 10_000;
+    private static final int DISK_READS_MAX = 8;
     private static final int PASSWORD_QUEUE_MAX = 2_000;
     private static final long CLOSE_SECONDS_MAX = 10;
 
@@ -29,6 +30,7 @@ public final class Threads implements AutoCloseable {
     private final Timer timer = new Timer("quorate-timer");
     private final Timer ticks = new Timer("quorate-tick");
     private final ThreadPoolExecutor shortReads;
+    private final ThreadPoolExecutor diskReads;
     private final ThreadPoolExecutor longReads;
     private final ThreadPoolExecutor maintenance;
     private final ThreadPoolExecutor compaction;
@@ -43,6 +45,7 @@ public final class Threads implements AutoCloseable {
         this.faults = faults;
         int cores = Runtime.getRuntime().availableProcessors();
         shortReads = pool("quorate-short-read", 1, POOL_QUEUE_MAX);
+        diskReads = pool("quorate-disk-read", DISK_READS_MAX, POOL_QUEUE_MAX);
         longReads = pool("quorate-long-read", Math.max(2, cores), POOL_QUEUE_MAX);
         // At least two threads, so that a hash or a snapshot can run during a defragmentation.
         maintenance = pool("quorate-maintenance", Math.max(2, cores / 2), POOL_QUEUE_MAX);
@@ -115,7 +118,7 @@ public final class Threads implements AutoCloseable {
      * @return pools that share no thread
      */
     public Pools pools() {
-        return new Pools(shortReads, longReads, maintenance, compaction);
+        return new Pools(shortReads, diskReads, longReads, maintenance, compaction);
     }
 
     /**
@@ -148,12 +151,14 @@ public final class Threads implements AutoCloseable {
         timer.shutdown();
         ticks.shutdown();
         shortReads.shutdown();
+        diskReads.shutdown();
         longReads.shutdown();
         maintenance.shutdown();
         compaction.shutdown();
         passwords.shutdown();
         try {
-            for (ThreadPoolExecutor executor : List.of(timer, shortReads, longReads, maintenance, compaction)) {
+            for (ThreadPoolExecutor executor :
+                    List.of(timer, shortReads, diskReads, longReads, maintenance, compaction)) {
                 executor.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves requests on keys: validates them, proposes writes, and executes reads. Short reads run on the thread of the
- * caller. Thread-safe.
+ * caller, unless that is an event loop and they are likely to wait for the disk. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class KvService implements Kv {
@@ -144,15 +144,16 @@ public final class KvService implements Kv {
         Supplier<Identity> reader = access.reader();
         if (request.serializable() && !access.isOpen()) {
             return access.afterLogin(
-                    () -> reads.read(false, () -> timedRange(reader, request, start), () -> isShort(request)));
+                    () -> reads.readRows(false, () -> timedRange(reader, request, start), () -> isShort(request)));
         }
-        return reads.read(!request.serializable(), () -> timedRange(reader, request, start), () -> isShort(request));
+        return reads.readRows(
+                !request.serializable(), () -> timedRange(reader, request, start), () -> isShort(request));
     }
 
     /** Reads the first keys of a range until they reach a size. Checks no permission. */
     CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
         counts.range();
-        return reads.read(
+        return reads.readRows(
                 !request.serializable(), () -> headers.fill(store.page(request, bytesMax)), () -> isShort(request));
     }
 
@@ -274,7 +275,7 @@ public final class KvService implements Kv {
         if (TxnExecutor.isReadOnly(request)) {
             long start = times.now();
             Supplier<Identity> reader = access.reader();
-            return access.afterLogin(() -> reads.read(
+            return access.afterLogin(() -> reads.readRows(
                     !TxnExecutor.isSerializable(request),
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));

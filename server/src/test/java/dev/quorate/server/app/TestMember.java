@@ -149,6 +149,7 @@ public final class TestMember implements AutoCloseable {
     private Pools pools() {
         return new Pools(
                 task -> runPooled("short reads", task),
+                task -> runPooled("disk reads", task),
                 task -> runPooled("long reads", task),
                 task -> runPooled("maintenance", task),
                 task -> runPooled("compaction", task));

@@ -29,10 +29,12 @@ import org.junit.jupiter.api.Test;
 class LinearizableReadsTest {
     private final List<String> events = new ArrayList<>();
     private final Queue<Runnable> shortReads = new ArrayDeque<>();
+    private final Queue<Runnable> diskReads = new ArrayDeque<>();
     private final Queue<Runnable> longReads = new ArrayDeque<>();
     private final Queue<Runnable> maintenance = new ArrayDeque<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final AppliedWaits waits = new AppliedWaits(4 * AppliedWaits.INTERVAL_MILLIS);
+    private long nowNanos;
     private boolean confirms = true;
     private final Queue<Consensus.ReadIndexListener> pendingReadIndexes = new ArrayDeque<>();
     private final Consensus log = (Consensus) Proxy.newProxyInstance(
@@ -63,7 +65,7 @@ class LinearizableReadsTest {
                     new Clock() {
                         @Override
                         public long monotonicNanos() {
-                            return 0;
+                            return nowNanos;
                         }
 
                         @Override
@@ -73,7 +75,7 @@ class LinearizableReadsTest {
                     },
                     Metrics.NONE,
                     new ScheduledThreadPoolExecutor(0),
-                    new Pools(shortReads::add, longReads::add, maintenance::add, Runnable::run),
+                    new Pools(shortReads::add, diskReads::add, longReads::add, maintenance::add, Runnable::run),
                     null,
                     null,
                     null,
@@ -155,6 +157,51 @@ class LinearizableReadsTest {
     void theOnlyMemberDoesNotDeferTheReadsOfALoop() {
         waits.advance(1);
         onEventLoop(loop -> assertThat(read()).isCompletedWithValue(true));
+    }
+
+    private CompletableFuture<Long> readRows(long nanos) {
+        return reads.readRows(true, () -> nowNanos += nanos, () -> true);
+    }
+
+    @Test
+    void readsLeaveTheirLoopWhileTheyWaitForTheDisk() {
+        waits.advance(1);
+        onEventLoop(loop -> {
+            for (int i = 0; i < 11; i++) {
+                assertThat(readRows(1_000_000)).isCompleted();
+            }
+            CompletableFuture<Long> waiting = readRows(1_000_000);
+            assertThat(waiting).isNotDone();
+            assertThat(read()).as("needs no rows").isCompleted();
+            diskReads.remove().run();
+            assertThat(waiting).isCompleted();
+
+            for (int i = 0; i < 100; i++) {
+                CompletableFuture<Long> cached = readRows(1000);
+                diskReads.remove().run();
+                assertThat(cached).isCompleted();
+            }
+            assertThat(readRows(1000)).isCompleted();
+        });
+    }
+
+    @Test
+    void rareDelaysAndLongReadsLeaveShortReadsOnTheirLoop() {
+        waits.advance(1);
+        onEventLoop(loop -> {
+            CompletableFuture<Long> range = reads.readRows(true, () -> nowNanos += 1_000_000_000, () -> false);
+            longReads.remove().run();
+            assertThat(range).isCompleted();
+            for (int i = 0; i < 5000; i++) {
+                assertThat(readRows(i % 500 == 0 ? 4_000_000 : 1000)).isCompleted();
+            }
+        });
+    }
+
+    @Test
+    void aCallerWithItsOwnThreadWaitsForTheDiskItself() {
+        waits.advance(1);
+        assertThat(List.of(readRows(1_000_000_000), readRows(1_000_000_000))).allMatch(CompletableFuture::isDone);
     }
 
     @Test

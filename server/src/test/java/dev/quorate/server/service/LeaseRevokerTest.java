@@ -63,7 +63,7 @@ class LeaseRevokerTest {
                     clock,
                     metrics,
                     timer,
-                    new Pools(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
+                    new Pools(Runnable::run, Runnable::run, Runnable::run, Runnable::run, Runnable::run),
                     null,
                     null,
                     null,

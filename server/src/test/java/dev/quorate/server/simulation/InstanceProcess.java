@@ -175,7 +175,7 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     private Environment environment() {
-        Pools pools = new Pools(timer, timer, timer, timer);
+        Pools pools = new Pools(timer, timer, timer, timer, timer);
         MemoryBudget memory = new MemoryBudget(1L << 30);
         return new Environment(pod.clock, Metrics.NONE, timer, pools, FORMAT, null, null, this::fail, memory);
     }

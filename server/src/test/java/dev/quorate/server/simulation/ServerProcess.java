@@ -88,7 +88,7 @@ final class ServerProcess extends SimulatedProcess {
                                 host.clock(),
                                 Metrics.NONE,
                                 timer,
-                                new Pools(pool::add, pool::add, pool::add, timer),
+                                new Pools(pool::add, pool::add, pool::add, pool::add, timer),
                                 FORMAT,
                                 null,
                                 null,

@@ -4,6 +4,7 @@ package dev.quorate.transport.http;
 import dev.quorate.api.inbound.ProxyServices;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.text.FailureText;
@@ -157,7 +158,9 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
     public synchronized void watchWorkers(StallDetector stalls) {
         if (vertx != null) {
             Context loop = vertx.getOrCreateContext(); // there is only one event loop
-            stalls.watch("http_event_loop", task -> loop.runOnContext(now -> task.run()));
+            Executor tasks = task -> loop.runOnContext(now -> task.run());
+            EventLoops.declare(tasks);
+            stalls.watch("http_event_loop", tasks);
         }
     }
 
