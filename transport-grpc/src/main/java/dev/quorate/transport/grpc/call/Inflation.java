@@ -2,7 +2,7 @@
 package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
+import io.grpc.Context;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -99,15 +99,15 @@ final class Inflation implements ServerInterceptor {
                 Requests next = waiting.iterator().next();
                 waiting.remove(next);
                 Bytes message = next.messages.element();
+                busy = true;
                 try {
-                    busy = true;
                     pool.execute(() -> {
                         Bytes content = inflate(message, messageBytesMax);
                         replies.offer(next.call, () -> finish(next, content));
                     });
                 } catch (RejectedExecutionException e) {
+                    next.inflated(RawMarshaller.poolFull());
                     busy = false;
-                    next.refuse();
                 }
             }
         }
@@ -126,6 +126,9 @@ final class Inflation implements ServerInterceptor {
     private final class Requests extends SimpleForwardingServerCallListener<Bytes> {
         private final ServerCall<?, ?> call;
         private final Turns loop = turns.get();
+
+        /** Tells the handlers of gRPC's own services when the call is cancelled. */
+        private final Context context = Context.current();
 
         /** At most as many as the handler has asked for. The first one waits for the pool. */
         private final Queue<Bytes> messages = new ArrayDeque<>(2);
@@ -155,10 +158,12 @@ final class Inflation implements ServerInterceptor {
 
         void inflated(Bytes content) {
             if (!ended) {
-                messages.remove();
-                super.onMessage(content); // may add further messages
-                passing = false;
-                pass();
+                context.run(() -> {
+                    messages.remove();
+                    super.onMessage(content); // may add further messages
+                    passing = false;
+                    pass();
+                });
             }
         }
 
@@ -192,15 +197,6 @@ final class Inflation implements ServerInterceptor {
             return message.length() > BYTES_ON_LOOP_MAX
                     ? null
                     : inflate(message, Math.min(BYTES_ON_LOOP_MAX, messageBytesMax));
-        }
-
-        void refuse() {
-            onCancel();
-            try {
-                call.close(Failures.statusOf(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception()), new Metadata());
-            } catch (IllegalStateException e) {
-                // the handler has closed the call
-            }
         }
 
         @Override

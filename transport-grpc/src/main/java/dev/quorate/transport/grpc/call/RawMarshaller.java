@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -22,6 +23,7 @@ final class RawMarshaller implements Marshaller<Bytes> {
 
     private static final byte[] TOO_LARGE = {0};
     private static final byte[] CORRUPT = {0};
+    private static final byte[] POOL_FULL = {0};
 
     private final int messageBytesMax;
 
@@ -45,6 +47,9 @@ final class RawMarshaller implements Marshaller<Bytes> {
             return Status.RESOURCE_EXHAUSTED.withDescription(
                     "grpc: received message after decompression larger than max " + messageBytesMax);
         }
+        if (array == POOL_FULL) {
+            return Failures.statusOf(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
+        }
         return array == CORRUPT ? Status.INTERNAL.withDescription("grpc: failed to decompress the message") : null;
     }
 
@@ -54,6 +59,10 @@ final class RawMarshaller implements Marshaller<Bytes> {
 
     static Bytes tooLarge() {
         return Bytes.wrap(TOO_LARGE);
+    }
+
+    static Bytes poolFull() {
+        return Bytes.wrap(POOL_FULL);
     }
 
     static Bytes corrupt() {
@@ -66,8 +75,8 @@ final class RawMarshaller implements Marshaller<Bytes> {
     }
 
     /**
-     * Reads a message. Returns a marker if that fails, because after an exception gRPC would reset the stream without a
-     * status.
+     * Reads a message; a compressed one is left to {@link Inflation}. Returns a marker if that fails, because after an
+     * exception gRPC would reset the stream without a status.
      */
     @Override
     public Bytes parse(InputStream stream) {

@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class InflationTest {
     private static final int BYTES_MAX = 1 << 20;
+    private static final Context.Key<String> NAME = Context.key("name");
 
     private final EventExecutor loop = new DefaultEventExecutor();
     private final Queue<Runnable> pool = new ConcurrentLinkedQueue<>();
@@ -85,7 +87,7 @@ class InflationTest {
         send(start("cut"), gzip(10).slice(0, 12));
         poolFull = true;
         send(start("late"), gzip(100_000));
-        assertThat(events).containsExactly("large RESOURCE_EXHAUSTED", "cut INTERNAL", "late closed");
+        assertThat(events).containsExactly("large RESOURCE_EXHAUSTED", "cut INTERNAL", "late UNKNOWN");
     }
 
     private void runPool() throws Exception {
@@ -117,20 +119,16 @@ class InflationTest {
 
             @Override
             public void onHalfClose() {
-                events.add(name + " ends");
+                events.add(NAME.get() + " ends"); // the health service needs the context of the call
             }
         };
-        return loop.submit(() -> inflation.interceptCall(new Call(name), headers, (call, metadata) -> handler))
+        return loop.submit(Context.ROOT
+                        .withValue(NAME, name)
+                        .wrap(() -> inflation.interceptCall(new Call(), headers, (call, metadata) -> handler)))
                 .get();
     }
 
-    private final class Call extends ServerCall<Bytes, Bytes> {
-        private final String name;
-
-        Call(String name) {
-            this.name = name;
-        }
-
+    private static final class Call extends ServerCall<Bytes, Bytes> {
         @Override
         public void request(int messages) {}
 
@@ -141,9 +139,7 @@ class InflationTest {
         public void sendMessage(Bytes message) {}
 
         @Override
-        public void close(Status status, Metadata trailers) {
-            events.add(name + " closed");
-        }
+        public void close(Status status, Metadata trailers) {}
 
         @Override
         public boolean isCancelled() {
