@@ -13,10 +13,13 @@ import java.util.Map;
 
 /** Builds the index from the stored records, in revision order, and finds the lease of each key. */
 final class IndexLoader {
+    private static final int LEASE_BYTES = 192; // objects for an attached key
+
     private final VersionIndex index;
     private final Map<Bytes, Long> leases = new LinkedHashMap<>();
-    private final Bytes from;
+    private boolean begun; // whether all records up to the revision were added
     private long revision;
+    private long leaseBytes; // an upper bound, which ignores that keys are detached
     private int recordBytesMax;
     private long cost;
 
@@ -29,7 +32,6 @@ final class IndexLoader {
     IndexLoader() {
         index = new KeyIndex();
         revision = 1;
-        from = Bytes.EMPTY;
     }
 
     /** Creates a loader that continues after the last revision of a saved index. */
@@ -37,7 +39,7 @@ final class IndexLoader {
         this.index = index;
         this.revision = revision;
         this.recordBytesMax = recordBytesMax;
-        from = RevisionKeys.of(revision + 1, 0);
+        begun = true;
     }
 
     /** Adds a key that had a lease at the revision of the saved index. */
@@ -54,8 +56,14 @@ final class IndexLoader {
         return cost;
     }
 
-    /** Reads the records and returns the revision of the last one, at least 1. */
+    /** Returns the approximate memory for the records that were added. */
+    long memoryBytes() {
+        return index.size().totalBytes() + leaseBytes;
+    }
+
+    /** Reads the records of the revisions that were not added yet, and returns the last revision, at least 1. */
     long run(StorageReader storage) {
+        Bytes from = begun ? RevisionKeys.of(revision + 1, 0) : Bytes.EMPTY;
         try (StorageReader.Cursor cursor = storage.scan(Buckets.KEY, from, null, false)) {
             while (cursor.next()) {
                 add(cursor.key(), cursor.value());
@@ -73,10 +81,12 @@ final class IndexLoader {
         leases.forEach((attached, id) -> target.attach(id, attached));
     }
 
-    private void add(Bytes revisionKey, Bytes record) {
+    /** Adds the next record. */
+    void add(Bytes revisionKey, Bytes record) {
         long main = RevisionKeys.main(revisionKey);
         long sub = RevisionKeys.sub(revisionKey);
         revision = main;
+        begun = true;
         recordBytesMax = Math.max(recordBytesMax, record.length());
         cost += SavedIndex.RECORD_COST + record.length();
         decode(record);
@@ -90,8 +100,8 @@ final class IndexLoader {
         index.put(key, main, sub, create, Math.max(1, version));
         if (lease == 0) {
             detach();
-        } else {
-            leases.put(key.compact(), lease);
+        } else if (leases.put(key.compact(), lease) == null) {
+            leaseBytes += LEASE_BYTES + key.length();
         }
     }
 

@@ -73,10 +73,15 @@ public final class SavedIndex {
 
     /** Opens a store like {@link MvccStore#open}, with the help of the file if it is valid. Writes nothing. */
     public SavedIndex(StorageEngine engine, LeaseAttachments leases, IndexFile file) {
+        this(engine, leases, file, null);
+    }
+
+    /** Opens a store with an index that was built already; if that is null, with the file. */
+    SavedIndex(StorageEngine engine, LeaseAttachments leases, IndexFile file, @Nullable IndexLoader built) {
         this.file = file;
         this.engine = engine;
         this.leases = leases;
-        store = new MvccStore(engine, leases, load());
+        store = new MvccStore(engine, leases, built == null ? load() : built);
     }
 
     public MvccStore store() {

@@ -45,6 +45,26 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     void write(WriteBatch batch, long mark);
 
     /**
+     * Fills an empty bucket of a store that is being created, and is called like {@link #write}. This is not atomic:
+     * after a failure, or a crash before the next {@link #flush} has returned, the caller must discard the store.
+     *
+     * @param rows the rows in key order; the caller closes the cursor
+     * @param mark as for {@link #write}
+     * @throws StorageException if the storage fails
+     */
+    @API(status = API.Status.INTERNAL)
+    default void load(Bucket bucket, Cursor rows, long mark) {
+        WriteBatch batch = new WriteBatch();
+        while (rows.next()) {
+            if (batch.put(bucket, rows.key(), rows.value()).sizeBytes() >= 1 << 20) {
+                write(batch, mark);
+                batch.clear();
+            }
+        }
+        write(batch, mark);
+    }
+
+    /**
      * Replaces the stamp: a short value beside the rows, by which the owner recognizes the history of this store. It is
      * ordered and becomes durable like a batch, and is called like {@link #write}. It is in no snapshot.
      *

@@ -82,6 +82,12 @@ public interface StorageReader {
          */
         Bytes value();
 
+        /** Returns the length of {@link #value}, which an engine may know without copying it. */
+        @API(status = API.Status.INTERNAL)
+        default int valueLength() {
+            return value().length();
+        }
+
         @Override
         void close();
     }

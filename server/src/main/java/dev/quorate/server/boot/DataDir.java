@@ -209,7 +209,8 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    IndexFile indexFile() {
+    /** Returns the file of the saved key index. */
+    public IndexFile indexFile() {
         return new KeyIndexFile(member);
     }
 

@@ -68,6 +68,11 @@ final class RowDigest {
         return sums.computeIfAbsent(bucket, any -> new Sum());
     }
 
+    /** Returns the length of all keys and values. */
+    long bytes() {
+        return bytes;
+    }
+
     long rows() {
         return sums.values().stream().mapToLong(sum -> sum.rows).sum();
     }

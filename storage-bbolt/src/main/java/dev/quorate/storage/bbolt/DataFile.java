@@ -64,13 +64,17 @@ final class DataFile implements PageSource, AutoCloseable {
     @Override
     public byte[] read(long offset, int count) {
         byte[] bytes = new byte[count];
+        read(offset, bytes, count);
+        return bytes;
+    }
+
+    private void read(long offset, byte[] into, int count) {
         try {
             file.seek(offset);
-            file.readFully(bytes);
+            file.readFully(into, 0, count);
         } catch (IOException e) {
             throw unreadable(e);
         }
-        return bytes;
     }
 
     void verifyHash() {
@@ -84,10 +88,11 @@ final class DataFile implements PageSource, AutoCloseable {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }
         long data = dataBytes();
-        for (long at = 0; at < data; ) {
-            byte[] piece = read(at, (int) Math.min(256 << 10, data - at));
-            digest.update(piece);
-            at += piece.length;
+        byte[] piece = new byte[64 << 10];
+        for (long at = 0; at < data; at += piece.length) {
+            int count = (int) Math.min(piece.length, data - at);
+            read(at, piece, count);
+            digest.update(piece, 0, count);
         }
         byte[] expected = read(data, Layout.HASH_BYTES);
         byte[] actual = digest.digest();

@@ -41,6 +41,12 @@ final class LiveBytes implements WriteBatch.Visitor {
         return growth;
     }
 
+    /** Called when a bucket has got rows that were in no batch. */
+    void forget(Bucket bucket) {
+        lastKeys[bucket.number()] = null;
+        replaced = null;
+    }
+
     /** Returns whether the last measured batch only added rows at the end of their buckets. */
     boolean appendsOnly() {
         return appendsOnly;

@@ -108,6 +108,17 @@ final class RocksCursor implements Cursor {
     }
 
     @Override
+    public int valueLength() {
+        engine.gate().enter();
+        try {
+            checkOpen();
+            return iterator.value(new byte[1]);
+        } finally {
+            engine.gate().leave();
+        }
+    }
+
+    @Override
     public void close() {
         if (!closed) {
             closed = true;

@@ -14,6 +14,12 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.mvcc.LeaseAttachments;
+import dev.quorate.mvcc.SavedIndex;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -22,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,12 +61,42 @@ class RestoreTest {
                     .put(PutRequest.of(Bytes.utf8("leased"), Bytes.EMPTY).withLease(77))
                     .join();
             saved = member.maintenance().hashKv(0).join();
-            try (SnapshotStream stream = member.maintenance().snapshot().join();
-                    OutputStream out = Files.newOutputStream(file)) {
-                for (SnapshotResponse piece = stream.next(); piece != null; piece = stream.next()) {
-                    piece.blob().writeTo(out);
-                }
+            saveFile(member);
+        }
+    }
+
+    private void saveFile(EmbeddedMember member) throws IOException {
+        try (SnapshotStream stream = member.maintenance().snapshot().join();
+                OutputStream out = Files.newOutputStream(file)) {
+            for (SnapshotResponse piece = stream.next(); piece != null; piece = stream.next()) {
+                piece.blob().writeTo(out);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bbolt", "rocksdb"})
+    void savesTheKeyIndexOfALargeStore(String storage) throws IOException {
+        Random random = new Random(1);
+        try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
+            for (int i = 0; i < 18; i++) {
+                byte[] value = new byte[1 << 20];
+                random.nextBytes(value);
+                member.kv()
+                        .put(PutRequest.of(Bytes.utf8("key" + i), Bytes.wrap(value)))
+                        .join();
+            }
+            saveFile(member);
+        }
+
+        SnapshotRestore.of(file, target).storage(storage).bumpRevision(1000).run();
+
+        try (DataDir data = DataDir.openExisting(target, null);
+                StorageEngine engine = StorageEngines.named(storage).open(data.storeOf(storage), Buckets.ALL)) {
+            SavedIndex index = new SavedIndex(engine, LeaseAttachments.NONE, data.indexFile());
+            assertThat(index.revision()).isEqualTo(1019);
+            assertThat(index.store().count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)))
+                    .isEqualTo(18);
         }
     }
 
