@@ -10,13 +10,16 @@ import java.util.Map;
 
 /** Reads the frames of a server, and checks their lengths. */
 final class FrameReader {
+    /** The longest frame that a server may send. */
+    static final int LENGTH_MAX = 512 << 10;
+
     private static final int PADDED = 8;
     private static final int PRIORITY = 0x20;
     private static final int HEADER_BLOCK_MAX = 1 << 20;
 
     private final DataInputStream in;
 
-    // The last frame. Its payload has no padding, and its length has.
+    // The last frame. Its payload has no padding, and its length has. The next frame overwrites the payload.
     int type;
     int flags;
     int stream;
@@ -59,11 +62,11 @@ final class FrameReader {
         type = first & 0xFF;
         flags = in.readUnsignedByte();
         stream = in.readInt() & Integer.MAX_VALUE;
-        if (length > Frames.LENGTH_MAX) {
+        if (length > LENGTH_MAX) {
             throw new IOException("frame of " + length + " bytes is too large");
         }
-        byte[] bytes = new byte[length];
-        in.readFully(bytes);
+        byte[] bytes = length <= payload.capacity() ? payload.array() : new byte[length];
+        in.readFully(bytes, 0, length);
         boolean padded = type <= Frames.HEADERS && (flags & PADDED) != 0;
         int start = (padded ? 1 : 0) + (type == Frames.HEADERS && (flags & PRIORITY) != 0 ? 5 : 0);
         int content = length - start - (padded && length > 0 ? bytes[0] & 0xFF : 0);

@@ -70,10 +70,11 @@ final class Http2Connection {
         answerDue = channel.now() + CONNECT_NANOS;
         channel.checkAt(answerDue);
         control.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        control.head(Frames.SETTINGS, 0, 0, 18)
+        control.head(Frames.SETTINGS, 0, 0, 24)
                 .setting(1, 0) // no dynamic header table
                 .setting(2, 0) // no push
-                .setting(4, Http2Call.WINDOW);
+                .setting(4, Http2Call.WINDOW)
+                .setting(5, FrameReader.LENGTH_MAX);
         grant(0, WINDOW - INITIAL_WINDOW);
     }
 
@@ -258,7 +259,9 @@ final class Http2Connection {
             if (control.size() > CONTROL_BYTES_MAX) {
                 throw new IOException("the server demands answers and does not read them");
             }
-            channel.notifyAll();
+            if (frame.type != Frames.DATA || control.size() > 0) {
+                channel.notifyAll();
+            }
         }
     }
 

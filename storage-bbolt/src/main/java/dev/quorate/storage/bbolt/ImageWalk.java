@@ -18,6 +18,7 @@ final class ImageWalk implements AutoCloseable {
     private @Nullable Bucket bucket;
     private @Nullable Cursor cursor;
     private @Nullable TreeWriter tree;
+    private byte[] blanks = new byte[0];
     private long root;
 
     /**
@@ -44,13 +45,21 @@ final class ImageWalk implements AutoCloseable {
             return open();
         }
         if (cursor.next()) {
-            tree.add(cursor.key(), cursor.value());
+            tree.add(cursor.key(), sink instanceof PageSink.Counter ? blank(cursor.valueLength()) : cursor.value());
             return true;
         }
         close();
         rootTree.add(Bytes.utf8(bucket.name()), tree.finishBucket(0));
         tree = null;
         return true;
+    }
+
+    /** Returns a stand-in for a value, since the layout depends only on lengths. */
+    private Bytes blank(int length) {
+        if (length > blanks.length) {
+            blanks = new byte[length];
+        }
+        return Bytes.wrap(blanks, 0, length);
     }
 
     private boolean open() {
@@ -60,7 +69,7 @@ final class ImageWalk implements AutoCloseable {
         }
         Bucket next = buckets.next();
         bucket = next;
-        tree = new TreeWriter(sink, 0);
+        tree = TreeWriter.packing(sink);
         cursor = state.scan(next, Bytes.EMPTY, null, false);
         return true;
     }

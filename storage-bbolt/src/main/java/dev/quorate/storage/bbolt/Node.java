@@ -10,6 +10,8 @@ final class Node {
     /** Larger buffers are released after use. */
     private static final int KEPT_BYTES_MAX = 256 << 10;
 
+    private static final int PACKED_BYTES_MAX = 48 << 10;
+
     private static final long NODE_BYTES_MAX = Integer.MAX_VALUE - 64L * 1024;
 
     private final int pageBytes;
@@ -53,6 +55,11 @@ final class Node {
     /** Returns whether another element with these lengths fits on the page. */
     boolean fits(int keyLength, int valueLength) {
         return (long) size() + Layout.ELEMENT_BYTES + keyLength + valueLength <= pageBytes - PageChecksum.BYTES;
+    }
+
+    /** Returns whether over an eighth of the pages is unused, and the node stays small with another element. */
+    boolean shouldPack(int keyLength, int valueLength) {
+        return size() < 7L * pages() * pageBytes / 8 && (long) size() + keyLength + valueLength <= PACKED_BYTES_MAX;
     }
 
     /** Returns the number of pages that the node occupies. */

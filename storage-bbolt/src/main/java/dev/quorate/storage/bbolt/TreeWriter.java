@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Before an unchanged page, the last two nodes share their elements evenly, so that insertions do not cause a chain of
  * nearly empty pages.
  *
- * <p>A row that is larger than a page gets a leaf of its own. As in bbolt, a branch has at least two children. Not
- * thread-safe.
+ * <p>A row that is larger than a page gets a leaf of its own, except in a snapshot. As in bbolt, a branch has at least
+ * two children. Not thread-safe.
  */
 final class TreeWriter {
     private final PageSink sink;
     private final int elementFlags;
+    private final boolean packing;
     private final List<Level> levels = new ArrayList<>(); // leaves first
     private @Nullable Bytes last;
 
@@ -43,9 +44,19 @@ final class TreeWriter {
      * @param elementFlags flags of its rows
      */
     TreeWriter(PageSink sink, int elementFlags) {
+        this(sink, elementFlags, false);
+    }
+
+    private TreeWriter(PageSink sink, int elementFlags, boolean packing) {
         this.sink = sink;
+        this.packing = packing;
         this.elementFlags = elementFlags;
         levels.add(new Level(newNode(0), 1));
+    }
+
+    /** Creates an empty tree for a snapshot: a leaf takes further pages if that avoids unused space. */
+    static TreeWriter packing(PageSink sink) {
+        return new TreeWriter(sink, 0, true);
     }
 
     private Node newNode(int height) {
@@ -80,7 +91,8 @@ final class TreeWriter {
             levels.add(new Level(newNode(levels.size()), 2));
         }
         Level level = levels.get(height);
-        if (level.current.count() >= level.countMin && !level.current.fits(keyLength, valueLength)) {
+        boolean packs = packing && height == 0 && level.current.shouldPack(keyLength, valueLength);
+        if (level.current.count() >= level.countMin && !level.current.fits(keyLength, valueLength) && !packs) {
             Node spare = level.full;
             if (spare == null) {
                 spare = newNode(height);

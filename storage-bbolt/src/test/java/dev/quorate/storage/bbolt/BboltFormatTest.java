@@ -67,6 +67,20 @@ class BboltFormatTest {
     }
 
     @Test
+    void leavesLittleSpaceUnused() throws IOException {
+        for (int length : new int[] {2_100, 4_200, 10_000}) {
+            Random random = new Random(length);
+            Contents contents = Contents.empty();
+            for (int i = 0; i < 200; i++) {
+                contents.with("key", Contents.bytes(random, 17), Contents.bytes(random, length));
+            }
+
+            assertThat(contents.image().sizeBytes()).isLessThan(200L * length * 6 / 5);
+            assertThat(throughFile(contents).rows).isEqualTo(contents.rows);
+        }
+    }
+
+    @Test
     void keepsValuesOfAboutThePageSize() throws IOException {
         Random random = new Random(11);
         Contents contents = Contents.empty();

@@ -31,7 +31,7 @@ class DamageTest {
     void makeFile() throws IOException {
         Contents contents = Contents.empty();
         for (int i = 0; i < 4; i++) {
-            contents.with("key", Bytes.utf8("row " + i), Bytes.wrap(new byte[3000]));
+            contents.with("key", Bytes.utf8("row " + i), Bytes.wrap(new byte[3700]));
         }
         bytes = contents.file();
         assertThat(bytes).hasSize(9 * PAGE);
@@ -133,7 +133,7 @@ class DamageTest {
     @Test
     void refusesInvalidOverflow() throws IOException {
         Layout.writeInt(bytes, 4 * PAGE + Layout.OVERFLOW_AT, 2);
-        refuses("page 4 at offset 16384: has 2 overflow pages for 3037 bytes");
+        refuses("page 4 at offset 16384: has 2 overflow pages for 3737 bytes");
         Layout.writeInt(bytes, 4 * PAGE + Layout.OVERFLOW_AT, -1);
         refuses("has 4294967295 overflow pages and ends beyond the last page, 8");
     }
