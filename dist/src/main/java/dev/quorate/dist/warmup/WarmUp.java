@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.warmup;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.inbound.WatchStream;
-import dev.quorate.api.model.KeyRange;
-import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RangeRequest;
-import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.grpc.GrpcChannel;
@@ -17,6 +11,7 @@ import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.TlsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -41,12 +36,11 @@ import org.apiguardian.api.API;
  * <p>The temporary member listens on a random port of the loopback interface and has its own metrics. It is in memory,
  * unless {@code quorate.warmup.storage} names another storage engine, whose classes the archive should contain, too.
  * With {@code quorate.warmup.members} greater than 1 it belongs to a cluster of temporary members, so that the archive
- * also contains the classes that connect members; that needs another engine than {@code memory}.
+ * also contains the classes that connect members over TLS; that needs another engine than {@code memory}.
  */
 @API(status = API.Status.INTERNAL)
 public final class WarmUp {
-    private static final int KEYS = 1000;
-    private static final int BURST = 32;
+    private static final TlsConfig SELF_SIGNED = new TlsConfig(TlsConfig.NONE.settings(), true, 1);
 
     private WarmUp() {}
 
@@ -64,18 +58,17 @@ public final class WarmUp {
             for (MemberConfig config : members(Integer.getInteger("quorate.warmup.members", 1))) {
                 parts.add(RunningMember.launch(config));
             }
-            RunningMember member = ((RunningMember) parts.get(0)).awaitReady();
-            RemoteServices client = RemoteServices.create(
-                    member.clientUrls(), url -> new GrpcChannel(url, GrpcSettings.DEFAULTS), RemoteSettings.defaults());
-            parts.add(client);
-            CompletableFuture<Void> created = new CompletableFuture<>();
-            WatchStream watch = client.watches().open(() -> created.complete(null));
-            watch.create(WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("warm"))));
-            created.orTimeout(10, TimeUnit.SECONDS).join();
-            CompletableFuture<Void> end = new CompletableFuture<>();
-            end.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-            return load(client.kv(), watch, end);
-        } catch (IOException | BootException | CompletionException e) {
+            List<RemoteServices> clients = new ArrayList<>();
+            for (AutoCloseable member : List.copyOf(parts)) {
+                RemoteServices client = RemoteServices.create(
+                        ((RunningMember) member).awaitReady().clientUrls(),
+                        url -> new GrpcChannel(url, GrpcSettings.DEFAULTS),
+                        RemoteSettings.defaults());
+                parts.add(client);
+                clients.add(client);
+            }
+            return load(clients, new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS));
+        } catch (IOException | BootException | CompletionException | EtcdException e) {
             Logs.of(WarmUp.class).debug("warm-up failed", e);
             return 0;
         } finally {
@@ -89,7 +82,7 @@ public final class WarmUp {
         String engine = System.getProperty("quorate.warmup.storage", "memory");
         SortedMap<String, List<String>> peers = new TreeMap<>();
         for (int i = 0; i < count; i++) {
-            peers.put("warm-up-" + i, List.of("http://127.0.0.1:" + freePort()));
+            peers.put("warm-up-" + i, List.of("https://127.0.0.1:" + freePort()));
         }
         List<MemberConfig> members = new ArrayList<>();
         peers.forEach((name, urls) -> {
@@ -100,7 +93,9 @@ public final class WarmUp {
             members.add(
                     count == 1
                             ? alone
-                            : alone.withPeers(peer -> peer.withListenUrls(urls).withAdvertiseUrls(urls))
+                            : alone.withPeers(peer -> peer.withListenUrls(urls)
+                                            .withAdvertiseUrls(urls)
+                                            .withTls(SELF_SIGNED))
                                     .withCluster(cluster ->
                                             cluster.withInitialMembers(Optional.of(new InitialCluster(peers)))));
         });
@@ -113,22 +108,12 @@ public final class WarmUp {
         }
     }
 
-    private static long load(Kv kv, WatchStream watch, Future<?> end) {
-        Bytes value = Bytes.wrap(new byte[256]);
+    /** Gives each member at least one round, because followers run other code than the leader. */
+    private static long load(List<RemoteServices> members, Future<?> end) {
         long answered = 0;
-        do {
-            List<CompletableFuture<?>> calls = new ArrayList<>();
-            for (int i = 0; i < BURST; i++) {
-                Bytes key = Bytes.utf8("warm" + (answered + i) * 7919 % KEYS);
-                calls.add(kv.put(PutRequest.of(key, value)));
-                calls.add(kv.range(RangeRequest.of(key)));
-            }
-            calls.forEach(CompletableFuture::join);
-            answered += calls.size();
-            while (watch.poll() != null) {
-                // the member sends further events only if these are read
-            }
-        } while (!end.isDone());
+        for (int round = 0; round < members.size() || !end.isDone(); round++) {
+            answered += WarmUpLoad.send(members.get(round % members.size()), round);
+        }
         return answered;
     }
 
