@@ -206,6 +206,18 @@ class LauncherTest {
         assertThat(heap >> 20).isBetween(heapMebibytes - 4, heapMebibytes + 4);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "-XX:TieredStopAtLevel=1, false"})
+    void limitsTheInliningOfC1OnlyIfC2Follows(String options, boolean limited)
+            throws IOException, InterruptedException {
+        installRealJava();
+
+        Program result = startAfter("export QUORATE_JAVA_OPTS=" + options);
+
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+        assertThat(result.err().contains("-XX:C1MaxInlineSize=")).isEqualTo(limited);
+    }
+
     @Test
     void dropsTheCarriageReturnAfterOptions() throws IOException, InterruptedException {
         installRealJava();
