@@ -254,7 +254,7 @@ final class ResponseQueue {
     private WatchResponse removeFirst() {
         Entry entry = entries.remove();
         WatchResponse response = entry.seal();
-        pace.taken(entry.parts.size() > 1);
+        pace.taken(entry.parts.size());
         long released = RESPONSE_BYTES + (long) JOIN_BYTES * Math.max(0, entry.parts.size() - 1);
         bytes -= released;
         for (Part part : entry.parts) {

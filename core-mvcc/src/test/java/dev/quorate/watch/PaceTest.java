@@ -86,13 +86,20 @@ class PaceTest {
     void streamThatStaysBehindPausesBrieflyUntilWritesSlowDown(int watchers) {
         watch(watchers);
         run(500, 2, 2, "v");
-        assertThat(longestPauseNanos).isBetween(MILLISECOND, 25 * MILLISECOND);
-        assertThat(responses).as("20 rounds on credit, and 40 per second").isLessThanOrEqualTo(62 * watchers);
+        assertThat(longestPauseNanos).isBetween(MILLISECOND, 50 * MILLISECOND);
+        assertThat(responses).as("20 rounds on credit, and 20 per second").isLessThanOrEqualTo(42 * watchers);
         run(10, 20, 1, "v");
         run(10, 20, 1, "v");
         assertThat(longestPauseNanos).isZero();
         assertThat(responses).isEqualTo(10 * watchers);
         assertThat(events).isEqualTo(1020 * watchers);
+    }
+
+    @Test
+    void pausesAreShorterAtALowerRateOfWrites() {
+        watch(100);
+        run(200, 10, 2, "v");
+        assertThat(longestPauseNanos).isBetween(MILLISECOND, 25 * MILLISECOND);
     }
 
     @Test
