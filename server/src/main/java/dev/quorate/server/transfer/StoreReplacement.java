@@ -12,7 +12,6 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -34,18 +33,14 @@ public final class StoreReplacement {
 
     private final StorageEngine engine;
     private final long mark;
-    private final LongConsumer progress;
     private final WriteBatch batch = new WriteBatch();
-    private long writtenBytes;
 
     /**
      * Creates a replacement.
      *
      * @param mark durability mark of the batches
-     * @param progress receives the number of bytes written so far, after each batch
      */
-    public StoreReplacement(StorageEngine engine, long mark, LongConsumer progress) {
-        this.progress = progress;
+    private StoreReplacement(StorageEngine engine, long mark) {
         this.engine = engine;
         this.mark = mark;
     }
@@ -68,7 +63,7 @@ public final class StoreReplacement {
      */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
         engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
-        StoreReplacement rows = new StoreReplacement(engine, snapshot.index(), bytes -> {});
+        StoreReplacement rows = new StoreReplacement(engine, snapshot.index());
         rows.batch().delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();
         for (Bucket bucket : Buckets.ALL) {
@@ -98,7 +93,7 @@ public final class StoreReplacement {
      *
      * @param file the snapshot; if it lacks the bucket, all rows of the bucket are deleted
      */
-    public void take(SnapshotFile file, Bucket bucket) {
+    private void take(SnapshotFile file, Bucket bucket) {
         if (!file.buckets().contains(bucket.name())) {
             try (StoredRows stored = new StoredRows(bucket)) {
                 merge(null, stored, bucket);
@@ -184,15 +179,12 @@ public final class StoreReplacement {
     }
 
     /** Returns the next batch. The caller may add rows to it. */
-    public WriteBatch batch() {
+    private WriteBatch batch() {
         return batch;
     }
 
-    /** Writes the batch. */
-    public void write() {
+    private void write() {
         engine.write(batch, mark);
-        writtenBytes += batch.sizeBytes();
-        progress.accept(writtenBytes);
         batch.clear();
     }
 }
