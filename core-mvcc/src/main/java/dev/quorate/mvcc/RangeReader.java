@@ -31,6 +31,9 @@ final class RangeReader {
     /** Size from which on the whole response is estimated. Repeated doubling would allocate it up to four times. */
     private static final int SAMPLE_BYTES = 128 << 10;
 
+    /** Number of records that suffice for the estimate, if they are smaller. */
+    private static final int SAMPLE_RECORDS = 16;
+
     private final MvccStore store;
     private final VersionIndex.View index;
     private final RecordReader records;
@@ -102,9 +105,10 @@ final class RangeReader {
         private final ResponseMemory memory;
         private final RecordCollector kvs;
         private final @Nullable RecordReferences references;
-        private final ReadAhead ahead = new ReadAhead(records);
+        private final ReadAhead ahead = new ReadAhead(records, store.cache());
         private Bytes lastKey = Bytes.EMPTY; // only of deferred records
         private boolean more;
+        private boolean estimated;
 
         KeyOrderScan(RangeRequest request, long at, long bytesMax, ResponseMemory memory) {
             this.request = request;
@@ -148,7 +152,8 @@ final class RangeReader {
             } else if (kvs.isDeferred()) {
                 lastKey = Bytes.copyOf(key, offset, length);
             }
-            if (!filtered && bytesBefore < SAMPLE_BYTES && kvs.lengthBytes() >= SAMPLE_BYTES) {
+            if (!filtered && !estimated && (kvs.size() == SAMPLE_RECORDS || kvs.lengthBytes() >= SAMPLE_BYTES)) {
+                estimated = true;
                 long fitting = bytesMax / kvs.lengthBytes() + 1; // multiples of the sample
                 long total = Math.min(limit, index.count(request.range(), at));
                 kvs.expect(total / kvs.size() > fitting ? fitting * kvs.size() : total);
@@ -201,7 +206,7 @@ final class RangeReader {
 
     private KeyValues collect(List<Hit> hits, RangeRequest request, ResponseMemory memory) {
         RecordCollector kvs = new RecordCollector(memory);
-        ReadAhead ahead = new ReadAhead(records);
+        ReadAhead ahead = new ReadAhead(records, store.cache());
         for (Hit hit : hits) {
             if (!request.keysOnly()) {
                 int wanted = ahead.wanted(hits.size() - kvs.size(), Long.MAX_VALUE);

@@ -8,25 +8,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the records of one response in batches, which cost the storage engine less than single reads. The caller
- * announces revisions when {@link #wanted} asks for them, and then reads them in the same order. Not thread-safe.
+ * Reads the records of one response from the cache, or in batches, which cost the engine less than single reads. The
+ * caller announces revisions when {@link #wanted} asks for them, and then reads them in the same order. Not
+ * thread-safe.
  */
 final class ReadAhead {
-    /** Number of records that are read singly. Their size determines that of the first batch. */
+    /** Number of misses in a row that are read singly. Their size determines that of the first batch. */
     private static final int SAMPLE = 8;
 
     private static final int BATCH_MIN = 8;
     private static final int BATCH_MAX = 128;
 
     private final RecordReader records;
+    private final RecordCache cache;
     private List<Bytes> announced = List.of();
     private List<Bytes> batch = List.of();
     private int next;
     private long count;
+    private long misses; // since the last hit
     private long bytes;
     private boolean declined; // the engine has read too few records of a batch
 
-    ReadAhead(RecordReader records) {
+    ReadAhead(RecordReader records, RecordCache cache) {
+        this.cache = cache;
         this.records = records;
     }
 
@@ -37,7 +41,7 @@ final class ReadAhead {
      * @param bytesMax most bytes that it can still take
      */
     int wanted(long countMax, long bytesMax) {
-        if (count < SAMPLE || next < batch.size() || declined) {
+        if (misses < SAMPLE || next < batch.size() || declined) {
             return 0;
         }
         long fitting = Math.min(bytesMax, StorageReader.READ_AHEAD_BYTES / 2) / (bytes / count + 1);
@@ -63,7 +67,13 @@ final class ReadAhead {
             declined = batch.size() < BATCH_MIN;
             announced = List.of();
         }
-        Bytes record = next < batch.size() ? batch.get(next++) : records.borrow(main, sub);
+        Bytes ahead = next < batch.size() ? batch.get(next++) : null;
+        Bytes record = cache.get(main, sub);
+        misses = record == null ? misses + 1 : 0;
+        if (record == null) {
+            record = ahead == null ? records.borrow(main, sub) : ahead;
+            cache.offer(main, sub, record);
+        }
         count++;
         bytes += record.length();
         return record;

@@ -21,11 +21,8 @@ abstract class RecordReader {
     /** Returns the records of the first of some revision keys; possibly none. */
     abstract List<Bytes> readAhead(List<Bytes> keys);
 
-    /** Reads a record and returns a copy. */
-    Bytes record(long main, long sub) {
-        int length = read(main, sub);
-        return Bytes.copyOf(array, 0, length);
-    }
+    /** Reads a record that stays valid. */
+    abstract Bytes record(long main, long sub);
 
     /** Reads a record and returns it without a copy. It is valid until the next read. */
     final Bytes borrow(long main, long sub) {

@@ -32,6 +32,15 @@ class StorageRecordReader extends RecordReader {
     }
 
     @Override
+    Bytes record(long main, long sub) {
+        Bytes record = storage.get(Buckets.KEY, RevisionKeys.of(main, sub));
+        if (record == null) {
+            throw new MissingRecordException(main, sub);
+        }
+        return record.compact();
+    }
+
+    @Override
     List<Bytes> readAhead(List<Bytes> keys) {
         return storage.readAhead(Buckets.KEY, keys);
     }

@@ -11,11 +11,14 @@ import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.schema.Buckets;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranges on an engine that reads ahead, compared with those on one that does not. */
 class ReadAheadTest {
@@ -58,10 +61,12 @@ class ReadAheadTest {
         return new RangeRequest(ALL, limit, revision, order, target, false, false, false, minMod, 0, 0, 0);
     }
 
-    @Test
-    void givesTheSameResponsesWhereverTheEngineStops() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 64 << 10})
+    void givesTheSameResponsesWhereverTheEngineStops(int cacheBytes) {
         fill(20);
         MvccStore store = readingAhead(count -> random.nextBoolean() ? count : random.nextInt(count + 1));
+        store.cacheRecords(cacheBytes);
         for (int i = 0; i < 200; i++) {
             RangeRequest request = request(
                     random.nextBoolean() ? 0 : random.nextInt(KEYS),
@@ -71,7 +76,26 @@ class ReadAheadTest {
                     random.nextBoolean() ? 0 : random.nextInt(KEYS));
             assertThat(store.range(request)).as("%s", request).isEqualTo(plain.store.range(request));
         }
-        assertThat(rowsAhead).isGreaterThan(singleReads);
+        assertThat(rowsAhead).isGreaterThan(cacheBytes == 0 ? singleReads : 0);
+    }
+
+    @Test
+    void readsNothingForARepeatedRangeUntilTheRowsAreReplaced() {
+        fill(20);
+        MvccStore store = readingAhead(count -> count);
+        store.cacheRecords(16 << 20);
+        RangeRequest all = request(0, 0, SortOrder.NONE, SortTarget.KEY, 0);
+        List<Integer> reads = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            if (i == 3) {
+                store.writer().replace(() -> {});
+            }
+            rowsAhead = 0;
+            singleReads = 0;
+            assertThat(store.range(all)).isEqualTo(plain.store.range(all));
+            reads.add(rowsAhead + singleReads);
+        }
+        assertThat(reads).containsExactly(KEYS, KEYS, 0, KEYS);
     }
 
     @Test

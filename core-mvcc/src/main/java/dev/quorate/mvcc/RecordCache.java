@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.mvcc;
+
+import dev.quorate.api.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records that ranges have read repeatedly. The record of a revision never changes, so no entry becomes invalid.
+ *
+ * <p>A revision has one slot, and enters it on its second read in a row. So a range that is read once, or is much
+ * larger than the cache, leaves no garbage in the old generation. Thread-safe; a hit takes no lock.
+ */
+final class RecordCache {
+    /** Memory of the two arrays for each slot. */
+    private static final int SLOT_BYTES = 12;
+
+    /** Memory of an entry beside its record. */
+    private static final int ENTRY_BYTES = 80;
+
+    private static final int BYTES_PER_SLOT = 256;
+
+    /** A full cache takes one of this many records, since those of a range that does not fit would evict each other. */
+    private static final int FULL_ONE_IN = 16;
+
+    private static final int RECORDS_MIN = 64;
+
+    private record Entry(long main, long sub, Bytes record) {}
+
+    private final @Nullable Entry[] entries; // read without the lock; an entry is immutable
+    private final int[] missed; // for each slot, a part of the hash of its last miss; races only lose a hint
+    private final long bytesMax;
+
+    private long bytes;
+    private int hand;
+    private int refused;
+
+    RecordCache(long memoryBytes) {
+        int slots = (int) Math.max(1, memoryBytes / BYTES_PER_SLOT);
+        entries = new Entry[slots];
+        missed = new int[slots];
+        bytesMax = memoryBytes - (long) slots * SLOT_BYTES;
+    }
+
+    @Nullable
+    Bytes get(long main, long sub) {
+        Entry entry = entries[slot(hash(main, sub))];
+        return entry != null && entry.main() == main && entry.sub() == sub ? entry.record() : null;
+    }
+
+    /** Reports a miss. The cache keeps a copy of the record, if it keeps it. */
+    void offer(long main, long sub, Bytes record) {
+        if (sizeOf(record) > bytesMax / RECORDS_MIN) {
+            return;
+        }
+        long hash = hash(main, sub);
+        int slot = slot(hash);
+        if (missed[slot] == (int) hash) {
+            admit(slot, main, sub, record);
+        } else {
+            missed[slot] = (int) hash;
+        }
+    }
+
+    private synchronized void admit(int slot, long main, long sub, Bytes record) {
+        if (bytes + sizeOf(record) > bytesMax && ++refused % FULL_ONE_IN != 0) {
+            return;
+        }
+        evict(slot);
+        while (bytes + sizeOf(record) > bytesMax) {
+            hand = (hand + 1) % entries.length;
+            evict(hand);
+        }
+        entries[slot] = new Entry(main, sub, Bytes.wrap(record.toArray()));
+        bytes += sizeOf(record);
+    }
+
+    private void evict(int slot) {
+        Entry entry = entries[slot];
+        if (entry != null) {
+            bytes -= sizeOf(entry.record());
+            entries[slot] = null;
+        }
+    }
+
+    private static int sizeOf(Bytes record) {
+        return ENTRY_BYTES + record.length();
+    }
+
+    /** The factors are fractions of irrational numbers, which spread consecutive revisions evenly. */
+    private static long hash(long main, long sub) {
+        return main * 0x9E3779B97F4A7C15L + sub * 0x6A09E667F3BCC909L;
+    }
+
+    private int slot(long hash) {
+        return (int) ((hash >>> Integer.SIZE) * entries.length >>> Integer.SIZE);
+    }
+}

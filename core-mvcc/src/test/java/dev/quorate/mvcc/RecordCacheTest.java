@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RecordCacheTest {
+    private static final int BYTES = 1 << 20;
+
+    private final RecordCache cache = new RecordCache(BYTES);
+
+    @Test
+    void keepsACopyOfARecordFromItsSecondRead() {
+        byte[] buffer = {1};
+        cache.offer(5, 1, Bytes.wrap(buffer));
+        assertThat(cache.get(5, 1)).isNull();
+
+        cache.offer(5, 1, Bytes.wrap(buffer));
+        buffer[0] = 2;
+
+        assertThat(cache.get(5, 1)).isEqualTo(Bytes.wrap(new byte[] {1}));
+        assertThat(cache.get(5, 0)).isNull();
+    }
+
+    @Test
+    void keepsNothingOfARepeatedRangeThatIsMuchLarger() {
+        for (int read = 0; read < 60_000; read++) {
+            cache.offer(1 + read % 20_000, 0, Bytes.utf8("record"));
+        }
+
+        assertThat(IntStream.rangeClosed(1, 20_000).mapToObj(main -> cache.get(main, 0)))
+                .containsOnlyNulls();
+    }
+
+    @Test
+    void staysWithinItsMemoryAndNeverConfusesRevisions() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            int main = 1 + random.nextInt(3000);
+            cache.offer(main, main % 3, record(main));
+        }
+
+        assertThat(IntStream.rangeClosed(1, 3000)
+                        .filter(main -> cache.get(main, main % 3) != null)
+                        .map(main -> {
+                            assertThat(cache.get(main, main % 3)).isEqualTo(record(main));
+                            return Objects.requireNonNull(cache.get(main, main % 3))
+                                    .length();
+                        })
+                        .sum())
+                .isBetween(BYTES / 2, BYTES);
+    }
+
+    private static Bytes record(int main) {
+        return Bytes.utf8(main + "v".repeat(main));
+    }
+}
