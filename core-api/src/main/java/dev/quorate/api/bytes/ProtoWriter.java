@@ -19,6 +19,9 @@ public final class ProtoWriter {
     /** The JVM refuses longer arrays with an {@link OutOfMemoryError}. */
     private static final int ARRAY_LENGTH_MAX = Integer.MAX_VALUE - 8;
 
+    /** Room after a long field for the lengths and short fields that follow, which would otherwise double the array. */
+    private static final int SPARE_BYTES = 256;
+
     private byte[] buffer;
     private int position;
 
@@ -149,7 +152,10 @@ public final class ProtoWriter {
      * @param offset index of the first byte
      */
     public ProtoWriter rawBytes(byte[] source, int offset, int length) {
-        ensure(length);
+        if (buffer.length - position < length) {
+            boolean spare = length > buffer.length && (long) position + length + SPARE_BYTES <= ARRAY_LENGTH_MAX;
+            ensure(spare ? length + SPARE_BYTES : length);
+        }
         System.arraycopy(source, offset, buffer, position, length);
         position += length;
         return this;
