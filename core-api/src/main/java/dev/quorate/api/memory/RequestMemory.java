@@ -57,6 +57,11 @@ public final class RequestMemory {
         return share.usedBytes() > nearlyFullBytes();
     }
 
+    /** Returns whether a request can take these bytes at once, without passing or displacing another one. */
+    public synchronized boolean hasAmpleRoom(long bytes) {
+        return waiting.isEmpty() && share.usedBytes() + bytes <= share.limitBytes() / 4;
+    }
+
     private long nearlyFullBytes() {
         return share.limitBytes() / 16 * 15;
     }

@@ -98,6 +98,18 @@ public final class EncodedResponse {
         return joined.toBytes();
     }
 
+    /** Reads the same bytes as {@link #next}, but does not copy them into one array. */
+    public List<Bytes> nextParts(int bytesMax) {
+        List<Bytes> read = new ArrayList<>();
+        int room = bytesMax;
+        while (room > 0 && !isRead()) {
+            Bytes piece = nextOfPart(room);
+            read.add(piece);
+            room -= piece.length();
+        }
+        return read;
+    }
+
     private Bytes nextOfPart(int bytesMax) {
         if (isRead()) {
             return Bytes.EMPTY;

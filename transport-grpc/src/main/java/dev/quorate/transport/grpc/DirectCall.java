@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -41,17 +42,31 @@ final class DirectCall extends ServerCall<Bytes, Bytes> implements ChannelFuture
 
     /** Returns whether data is exactly one message that is not compressed. */
     static boolean isOneMessage(ByteBuf data) {
-        int length = data.readableBytes() - ResponseFrames.PREFIX_BYTES;
-        return length >= 0 && data.getByte(data.readerIndex()) == 0 && data.getInt(data.readerIndex() + 1) == length;
+        long length = plainLength(data);
+        return length >= 0 && length == data.readableBytes() - ResponseFrames.PREFIX_BYTES;
     }
 
-    /** Starts the handler, and gives it the request in data, which {@link #isOneMessage is one message}. */
-    void serve(DirectMethods.Head head, ByteBuf data) {
-        byte[] request = new byte[data.readableBytes() - ResponseFrames.PREFIX_BYTES];
-        data.getBytes(data.readerIndex() + ResponseFrames.PREFIX_BYTES, request);
+    /** Returns the length of the message that data begins with; -1 if it is compressed or its prefix is incomplete. */
+    static long plainLength(ByteBuf data) {
+        return data.readableBytes() >= ResponseFrames.PREFIX_BYTES && data.getByte(data.readerIndex()) == 0
+                ? data.getUnsignedInt(data.readerIndex() + 1)
+                : -1;
+    }
+
+    /**
+     * Starts the handler, and gives it the request in data, which {@link #isOneMessage is one message}.
+     *
+     * @param owned whether data has an array that the handler may keep
+     */
+    void serve(DirectMethods.Head head, ByteBuf data, boolean owned) {
+        int from = data.readerIndex() + ResponseFrames.PREFIX_BYTES;
+        int length = data.writerIndex() - from;
+        Bytes request = owned
+                ? Bytes.wrap(data.array(), data.arrayOffset() + from, length)
+                : Bytes.wrap(ByteBufUtil.getBytes(data, from, length));
         listener = method.getServerCallHandler().startCall(this, head.metadata());
         if (!closed) {
-            listener.onMessage(Bytes.wrap(request));
+            listener.onMessage(request);
         }
     }
 

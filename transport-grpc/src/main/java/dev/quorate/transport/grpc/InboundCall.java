@@ -73,6 +73,9 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
     /** Time limit of a call that began as a direct one, until its timer starts; not positive if there is none. */
     long timeoutNanos;
 
+    /** The frames so far of a request that is collected for a direct call; its capacity is that of the whole. */
+    private @Nullable ByteBuf collected;
+
     private @Nullable Future<?> timer;
     private boolean expired;
 
@@ -158,7 +161,64 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
         return true;
     }
 
-    /** Called with each DATA frame. */
+    /**
+     * Adds a DATA frame to a request that is collected in one array, and returns whether it has. That begins with a
+     * first frame that states a longer message, which is not compressed and for which there is ample room.
+     */
+    boolean collect(ByteBuf data) throws Http2Exception {
+        ByteBuf request = collected == null ? beginToCollect(data) : collected;
+        if (request == null || data.readableBytes() > request.writableBytes()) {
+            return false;
+        }
+        follow(data);
+        reservedBytes -= data.readableBytes();
+        arrived(data.readableBytes());
+        request.writeBytes(data, data.readerIndex(), data.readableBytes());
+        return true;
+    }
+
+    private @Nullable ByteBuf beginToCollect(ByteBuf first) throws Http2Exception {
+        long length = DirectCall.plainLength(first);
+        long bytes = PREFIX_BYTES + length;
+        if (length < 0
+                || bytes <= first.readableBytes()
+                || length > Math.min(LARGE_WINDOW_BYTES, calls.messageBytesMax())
+                || !calls.memory().hasAmpleRoom(bytes)
+                || !grow(bytes)) {
+            return null;
+        }
+        heldBytes = bytes;
+        reservedBytes = bytes;
+        roomRequested = true;
+        if (bytes > StreamOwner.STREAM_WINDOW_BYTES) {
+            widened = true;
+            calls.widen(stream, LARGE_WINDOW_BYTES);
+        }
+        collected = Unpooled.wrappedBuffer(new byte[(int) bytes]).clear();
+        return collected;
+    }
+
+    /** Returns whether a frame with data has arrived. */
+    boolean isBegun() {
+        return heldBytes > 0;
+    }
+
+    /** Returns whether {@link #collect} has got a whole message. */
+    boolean isCollected() {
+        return collected != null && !collected.isWritable();
+    }
+
+    /** Passes on the collected frames, if there are any. */
+    void passCollected(boolean endOfStream) throws Http2Exception {
+        ByteBuf request = collected;
+        collected = null;
+        if (request != null) {
+            halfClosed = endOfStream;
+            calls.pass(this, stream, request, endOfStream);
+        }
+    }
+
+    /** Called with each DATA frame that is not collected. */
     void receive(ByteBuf data, boolean endOfStream) throws Http2Exception {
         int length = data.readableBytes();
         boolean first = heldBytes == 0 && unread == null;
@@ -337,6 +397,7 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
     void end() {
         open = false;
         waiting = null;
+        collected = null;
         close();
         calls.connection().releaseForStream(streamBytes);
         if (timer != null) {

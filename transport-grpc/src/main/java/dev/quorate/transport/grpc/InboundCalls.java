@@ -245,16 +245,19 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
             justRead.add(call);
         }
         DirectMethods.Head head = call.head;
+        boolean collected = head != null && call.collect(data);
+        if (collected && !endOfStream && !call.isCollected()) {
+            return padding;
+        }
+        boolean whole = collected ? call.isCollected() : !call.isBegun() && DirectCall.isOneMessage(data);
         // After GOAWAY, the end of the last stream would close the connection before its response is flushed.
-        if (head != null
-                && (!endOfStream
-                        || !DirectCall.isOneMessage(data)
-                        || http2.connection().goAwaySent())) {
+        if (head != null && (!endOfStream || !whole || http2.connection().goAwaySent())) {
             call.head = null;
             call.timeoutNanos = 0; // gRPC keeps the time, unless the timer runs already
             startInGrpc(call, streamId, head.headers(), false);
         }
-        if (call.isOpen()) {
+        call.passCollected(collected && endOfStream);
+        if (call.isOpen() && !collected) {
             call.receive(data, endOfStream);
         }
         return call.isOpen() ? padding : 0; // closing a stream has returned its bytes to the window
@@ -270,11 +273,12 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
         // gRPC does not know the stream. It only notes that the client is alive, and postpones its next ping.
         super.onRstStreamRead(context, stream.id(), Http2Error.NO_ERROR.code());
         DirectCall direct = new DirectCall(head.method(), this, stream);
+        boolean owned = data.readableBytes() > Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE; // so it was collected
         call.head = null;
         call.direct = direct;
         CallStream.setStarting(call);
         try {
-            direct.serve(head, data);
+            direct.serve(head, data, owned);
         } finally {
             CallStream.setStarting(null);
         }

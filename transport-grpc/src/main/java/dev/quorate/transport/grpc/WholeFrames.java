@@ -57,7 +57,8 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
                     context.fireChannelRead(in.readRetainedSlice(whole));
                 }
                 if (in.isReadable() && !ended) {
-                    rest = Unpooled.buffer(in.readableBytes()).writeBytes(in);
+                    int capacity = Math.min(2 * in.readableBytes(), endOfFrame(in));
+                    rest = Unpooled.buffer(capacity).writeBytes(in);
                 }
             }
             count(context);
@@ -68,10 +69,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
 
     /** Adds bytes up to the end of the current frame or of its head. */
     private void complete(ChannelHandlerContext context, ByteBuf begun, ByteBuf in) {
-        int end = scannedBytes + HEAD_BYTES;
-        if (begun.writerIndex() >= end) {
-            end += begun.getUnsignedMedium(scannedBytes);
-        }
+        int end = endOfFrame(begun);
         int count = Math.min(in.readableBytes(), end - begun.writerIndex());
         if (begun.writableBytes() < count) {
             begun.capacity(Math.max(begun.writerIndex() + count, Math.min(2 * begun.capacity(), end + scannedBytes)));
@@ -82,6 +80,12 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
             release();
             context.fireChannelRead(begun);
         }
+    }
+
+    /** Returns the distance to the end of the first incomplete frame, or of its head if that is incomplete. */
+    private int endOfFrame(ByteBuf bytes) {
+        int end = scannedBytes + HEAD_BYTES;
+        return bytes.readableBytes() < end ? end : end + bytes.getUnsignedMedium(bytes.readerIndex() + scannedBytes);
     }
 
     /** Returns the number of bytes that can be passed on. The decoder gets frames that are too long, to refuse them. */

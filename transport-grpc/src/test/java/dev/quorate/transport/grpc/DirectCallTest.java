@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.KeyValue;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -131,6 +133,35 @@ class DirectCallTest {
         client.close();
 
         Conditions.await("the end of the connection", second::isCancelled);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false", "-1, false"})
+    void servesARequestOfSeveralFramesDirectlyIfItEndsWithItsStream(int surplus, boolean direct) throws Exception {
+        byte[] value = new byte[40_000];
+        new Random(1).nextBytes(value);
+        CompletableFuture<Boolean> inGrpc = new CompletableFuture<>();
+        member.when("Kv.put", arguments -> {
+            assertThat(((PutRequest) arguments[0]).value()).isEqualTo(Bytes.wrap(value));
+            inGrpc.complete(Arrays.toString(new Throwable().getStackTrace()).contains("io.grpc.internal."));
+            return CompletableFuture.completedFuture(new PutResponse(HEADER, null));
+        });
+        byte[] message =
+                FrameClient.framed(new ProtoWriter().bytes(2, Bytes.wrap(value)).toArray());
+        byte[] sent = Arrays.copyOf(message, message.length + surplus);
+
+        client.open(1, headers(Route.DIRECT));
+        for (int from = 0; from < sent.length; from += 16_000) {
+            int to = Math.min(sent.length, from + 16_000);
+            int flags = to == sent.length ? Http2Flags.END_STREAM : 0;
+            client.write(Http2FrameTypes.DATA, flags, 1, Arrays.copyOfRange(sent, from, to));
+        }
+        Frame answer = client.read();
+        while (answer.stream() != 1 || answer.type() == Http2FrameTypes.WINDOW_UPDATE) {
+            answer = client.read();
+        }
+
+        assertThat(inGrpc.getNow(null)).isEqualTo(surplus < 0 ? null : !direct);
     }
 
     private static Http2Headers headers(Route route) {

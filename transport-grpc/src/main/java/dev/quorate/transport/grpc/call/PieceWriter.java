@@ -9,7 +9,9 @@ import dev.quorate.wire.rpc.ReaderTimeout;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +68,7 @@ final class PieceWriter {
         }
         timeout.pause();
         if (!message.mayBlock()) {
-            write(message.next(), message.isRead());
+            write(message.nextParts(), message.isRead());
             return;
         }
         try {
@@ -78,29 +80,32 @@ final class PieceWriter {
 
     private Runnable readOnPool(OutgoingResponse message) {
         try {
-            Bytes piece = message.next();
+            List<Bytes> piece = message.nextParts();
             return () -> write(piece, message.isRead());
         } catch (RuntimeException | Error e) {
             return () -> close(Failures.statusOf(e));
         }
     }
 
-    private void write(Bytes piece, boolean last) {
+    private void write(List<Bytes> piece, boolean last) {
         if (response == null) {
             return;
         }
         timeout.restart();
-        sentBytes.add(piece.length());
         if (unsentPrefix > 0) {
             stream.write(ResponseFrames.prefix(unsentPrefix));
             unsentPrefix = 0;
         }
-        for (int from = 0; from < piece.length(); from += SLICE_BYTES) {
-            int length = Math.min(SLICE_BYTES, piece.length() - from);
-            boolean readsNext = !last && from + length == piece.length();
-            stream.write(Unpooled.wrappedBuffer(piece.sharedArray(), piece.sharedOffset() + from, length))
-                    .addListener(written -> sliceWritten(written.isSuccess(), readsNext));
+        ByteBuf rest = Unpooled.wrappedBuffer(piece.stream()
+                .map(part -> Unpooled.wrappedBuffer(part.sharedArray(), part.sharedOffset(), part.length()))
+                .toArray(ByteBuf[]::new));
+        sentBytes.add(rest.readableBytes());
+        while (rest.isReadable()) {
+            ByteBuf slice = rest.readRetainedSlice(Math.min(SLICE_BYTES, rest.readableBytes()));
+            boolean readsNext = !last && !rest.isReadable();
+            stream.write(slice).addListener(written -> sliceWritten(written.isSuccess(), readsNext));
         }
+        rest.release();
         if (last) {
             close(Status.OK); // gRPC queues the trailers behind the data, and flushes
         } else {
