@@ -11,7 +11,7 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * Returns free memory to the operating system when a load has ended.
+ * Returns free memory to the operating system when a load has ended, and during a load that only makes garbage.
  *
  * <p>G1 shrinks the heap only after it has marked the old generation. Its own periodic marking never starts in a
  * process with a few requests, and never ends in one without any. Confined to its thread.
@@ -28,7 +28,10 @@ final class MemoryReturn {
     private static final long SMALL_HEAP_BYTES = 192 << 20;
 
     /** Fills the launcher's young generation ten times. G1 prepares in one pause, and evacuates in up to eight. */
-    private static final int GARBAGE_BYTES = 960 << 20;
+    private static final int GARBAGE_BYTES = 480 << 20;
+
+    /** Free heap that a load may keep: more than the launcher's young generation. */
+    private static final long FREE_BYTES_MAX = 96 << 20;
 
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -37,6 +40,7 @@ final class MemoryReturn {
 
     private Duration lastCpu = Duration.ZERO;
     private long smallestHeapBytes;
+    private long lastHeapBytes = Runtime.getRuntime().totalMemory();
     private boolean loaded;
     private int pause;
 
@@ -55,9 +59,13 @@ final class MemoryReturn {
     private void observe() {
         Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
         try {
-            if (isDue(cpu, Runtime.getRuntime().totalMemory())) {
+            Runtime jvm = Runtime.getRuntime();
+            boolean oversized = hasOutgrownItsData(jvm.totalMemory(), jvm.freeMemory());
+            if (isDue(cpu, jvm.totalMemory())) {
                 collect();
                 trim();
+            } else if (oversized && marksConcurrently()) {
+                System.gc();
             }
         } catch (RuntimeException e) {
             Logs.of(MemoryReturn.class).warn("the process no longer returns free memory to the system", e);
@@ -84,10 +92,19 @@ final class MemoryReturn {
         return true;
     }
 
+    /**
+     * Called after each period. Returns whether the heap has grown in it although two thirds are free. G1 answers
+     * frequent collections so, but cannot use the room, since the young generation is limited.
+     */
+    boolean hasOutgrownItsData(long heapBytes, long freeBytes) {
+        boolean grown = heapBytes > lastHeapBytes;
+        lastHeapBytes = heapBytes;
+        return grown && freeBytes > Math.max(FREE_BYTES_MAX, heapBytes / 3 * 2);
+    }
+
     /** Shrinks the heap and frees unreachable direct buffers, unless that would stop all threads. */
     static void collect() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        if (isSet(jvm, "UseG1GC") && isSet(jvm, "ExplicitGCInvokesConcurrent")) {
+        if (marksConcurrently()) {
             System.gc();
             if (Runtime.getRuntime().totalMemory() > SMALL_HEAP_BYTES) {
                 evacuate();
@@ -104,6 +121,11 @@ final class MemoryReturn {
         for (int bytes = 0; bytes < GARBAGE_BYTES; bytes += PIECE_BYTES) {
             garbage = new byte[PIECE_BYTES];
         }
+    }
+
+    private static boolean marksConcurrently() {
+        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return isSet(jvm, "UseG1GC") && isSet(jvm, "ExplicitGCInvokesConcurrent");
     }
 
     private static boolean isSet(HotSpotDiagnosticMXBean jvm, String option) {

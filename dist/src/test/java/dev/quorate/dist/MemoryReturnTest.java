@@ -50,6 +50,22 @@ class MemoryReturnTest {
     }
 
     @Test
+    void shrinksAHeapThatGrowsWithoutData() {
+        policy.hasOutgrownItsData(100L << 20, 90L << 20);
+
+        assertThat(policy.hasOutgrownItsData(110L << 20, 95L << 20))
+                .as("room for the young")
+                .isFalse();
+        assertThat(policy.hasOutgrownItsData(300L << 20, 250L << 20)).isTrue();
+        assertThat(policy.hasOutgrownItsData(300L << 20, 250L << 20))
+                .as("a fixed size")
+                .isFalse();
+        assertThat(policy.hasOutgrownItsData(4000L << 20, 2000L << 20))
+                .as("with data")
+                .isFalse();
+    }
+
+    @Test
     void pausesBetweenReturns() {
         long count = 0;
         for (int i = 0; i < 5 * MemoryReturn.PAUSE_PERIODS; i++) {
