@@ -34,7 +34,7 @@ class IndexBuilderTest {
             store.writer().begin(batch);
             store.writer()
                     .put(PutRequest.of(Bytes.utf8("key" + i % 7), Bytes.utf8("v" + i))
-                            .withLease(i % 2 * 5));
+                            .withLease(i % 2 * 5L));
             engine.write(batch, 0);
             store.writer().publish();
         }
