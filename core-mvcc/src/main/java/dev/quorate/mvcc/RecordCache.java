@@ -92,6 +92,6 @@ final class RecordCache {
     }
 
     private int slot(long hash) {
-        return (int) ((hash >>> Integer.SIZE) * entries.length >>> Integer.SIZE);
+        return (int) (((hash >>> Integer.SIZE) * entries.length) >>> Integer.SIZE);
     }
 }
