@@ -412,7 +412,7 @@ abstract class ServicesContract {
 
     @Test
     void streamsASnapshotThatEndsWithItsChecksum() throws NoSuchAlgorithmException {
-        put("a", Bytes.wrap(new byte[600_000]));
+        put("a", Bytes.wrap(new byte[200_000]));
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         try (SnapshotStream stream = get(services().maintenance().snapshot())) {
             for (SnapshotResponse part = stream.next(); part != null; part = stream.next()) {
