@@ -110,6 +110,7 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
     /** Frames of a call with several requests that gRPC has not read to their end. */
     private @Nullable Queue<ByteBuf> unread;
 
+    private long parsedBytes;
     private boolean halfClosed;
     private boolean answered;
     private boolean widened;
@@ -331,6 +332,14 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
         settle();
     }
 
+    /** Drops the frames that gRPC has read. Their memory stays counted, for the copy. */
+    @Override
+    public void parsed() {
+        while (unread != null && !unread.isEmpty() && !unread.element().isReadable()) {
+            parsedBytes += memoryOf(unread.remove().capacity());
+        }
+    }
+
     /**
      * Called when the handler gets a message.
      *
@@ -342,10 +351,9 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
             return reserve(length - heldBytes);
         }
         messages--;
-        long unneeded = 0;
-        while (!unread.isEmpty() && !unread.element().isReadable()) {
-            unneeded += memoryOf(unread.remove().capacity());
-        }
+        parsed();
+        long unneeded = parsedBytes;
+        parsedBytes = 0;
         if (prefixBytes == 0) {
             unneeded += reservedBytes;
             reservedBytes = 0;

@@ -31,6 +31,9 @@ public record CallStream(Channel channel, Http2ConnectionHandler http2, int id) 
     /** A call as its connection knows it. */
     public interface Source {
         CallStream stream();
+
+        /** Called when gRPC has copied a message that its handler gets later. */
+        default void parsed() {}
     }
 
     /** Called by a connection before it starts the handler of a call, and with null afterwards. */

@@ -133,6 +133,7 @@ final class Inflation implements ServerInterceptor {
         /** At most as many as the handler has asked for. The first one waits for the pool. */
         private final Queue<Bytes> messages = new ArrayDeque<>(2);
 
+        private final CallStream.@Nullable Source source = CallStream.starting();
         private boolean passing;
         private boolean halfClosed;
         private boolean ended;
@@ -144,6 +145,9 @@ final class Inflation implements ServerInterceptor {
 
         @Override
         public void onMessage(Bytes message) {
+            if (source != null) {
+                source.parsed();
+            }
             if (!ended) {
                 messages.add(message);
                 pass();
