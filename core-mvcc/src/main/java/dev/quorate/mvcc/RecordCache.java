@@ -2,6 +2,7 @@
 package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,16 +30,26 @@ final class RecordCache {
     private final @Nullable Entry[] entries; // read without the lock; an entry is immutable
     private final int[] missed; // for each slot, a part of the hash of its last miss; races only lose a hint
     private final long bytesMax;
+    private final MemoryShare.Reservation memory;
 
     private long bytes;
     private int hand;
     private int refused;
 
-    RecordCache(long memoryBytes) {
+    /** Creates a cache of at most some bytes, and keeps a reservation at the number in use. */
+    RecordCache(long memoryBytes, MemoryShare.Reservation memory) {
         int slots = (int) Math.max(1, memoryBytes / BYTES_PER_SLOT);
         entries = new Entry[slots];
         missed = new int[slots];
-        bytesMax = memoryBytes - (long) slots * SLOT_BYTES;
+        bytesMax = memoryBytes;
+        bytes = (long) slots * SLOT_BYTES;
+        this.memory = memory;
+        memory.set(memoryBytes == 0 ? 0 : bytes);
+    }
+
+    /** Returns an empty cache that takes the place of this one. */
+    RecordCache emptied() {
+        return new RecordCache(bytesMax, memory);
     }
 
     @Nullable
@@ -72,6 +83,7 @@ final class RecordCache {
         }
         entries[slot] = new Entry(main, sub, Bytes.wrap(record.toArray()));
         bytes += sizeOf(record);
+        memory.set(bytes);
     }
 
     private void evict(int slot) {

@@ -4,6 +4,7 @@ package dev.quorate.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.SortOrder;
@@ -66,7 +67,7 @@ class ReadAheadTest {
     void givesTheSameResponsesWhereverTheEngineStops(int cacheBytes) {
         fill(20);
         MvccStore store = readingAhead(count -> random.nextBoolean() ? count : random.nextInt(count + 1));
-        store.cacheRecords(cacheBytes);
+        store.cacheRecords(new MemoryShare(2L * cacheBytes));
         for (int i = 0; i < 200; i++) {
             RangeRequest request = request(
                     random.nextBoolean() ? 0 : random.nextInt(KEYS),
@@ -83,7 +84,7 @@ class ReadAheadTest {
     void readsNothingForARepeatedRangeUntilTheRowsAreReplaced() {
         fill(20);
         MvccStore store = readingAhead(count -> count);
-        store.cacheRecords(16 << 20);
+        store.cacheRecords(new MemoryShare(32 << 20));
         RangeRequest all = request(0, 0, SortOrder.NONE, SortTarget.KEY, 0);
         List<Integer> reads = new ArrayList<>();
         for (int i = 0; i < 4; i++) {

@@ -4,6 +4,7 @@ package dev.quorate.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class RecordCacheTest {
     private static final int BYTES = 1 << 20;
 
-    private final RecordCache cache = new RecordCache(BYTES);
+    private final MemoryShare share = new MemoryShare(BYTES);
+    private final RecordCache cache = new RecordCache(BYTES, share.reservation());
 
     @Test
     void keepsACopyOfARecordFromItsSecondRead() {
@@ -53,7 +55,8 @@ class RecordCacheTest {
                                     .length();
                         })
                         .sum())
-                .isBetween(BYTES / 2, BYTES);
+                .isBetween(BYTES / 2, (int) share.usedBytes());
+        assertThat(share.usedBytes()).isLessThanOrEqualTo(BYTES);
     }
 
     private static Bytes record(int main) {
