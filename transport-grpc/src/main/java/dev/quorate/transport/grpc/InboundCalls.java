@@ -245,7 +245,8 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
             justRead.add(call);
         }
         DirectMethods.Head head = call.head;
-        boolean collected = head != null && call.collect(data);
+        // The window has room for a collected message, but not for padding.
+        boolean collected = head != null && padding == 0 && call.collect(data);
         if (collected && !endOfStream && !call.isCollected()) {
             return padding;
         }

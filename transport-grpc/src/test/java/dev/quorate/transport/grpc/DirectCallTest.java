@@ -164,6 +164,24 @@ class DirectCallTest {
         assertThat(inGrpc.getNow(null)).isEqualTo(surplus < 0 ? null : !direct);
     }
 
+    @Test
+    void returnsWindowToARequestWhosePaddingNeedsIt() throws Exception {
+        byte[] message = FrameClient.framed(new byte[65_000]);
+        client.open(1, headers(Route.DIRECT));
+        for (int from = 0; from < 56_000; from += 8000) {
+            byte[] padded = new byte[1 + 8000 + 255];
+            padded[0] = (byte) 255;
+            System.arraycopy(message, from, padded, 1, 8000);
+            client.write(Http2FrameTypes.DATA, Http2Flags.PADDED, 1, padded);
+        }
+
+        Frame update = client.next(Http2FrameTypes.WINDOW_UPDATE);
+        while (update.stream() != 1) {
+            update = client.next(Http2FrameTypes.WINDOW_UPDATE);
+        }
+        assertThat(update.payload().getInt()).isGreaterThanOrEqualTo(16_000);
+    }
+
     private static Http2Headers headers(Route route) {
         Http2Headers headers = FrameClient.headers(PUT);
         return route == Route.GRPC ? headers.add("host", "localhost") : headers;
