@@ -106,8 +106,11 @@ final class Inflation implements ServerInterceptor {
                         replies.offer(next.call, () -> finish(next, content));
                     });
                 } catch (RejectedExecutionException e) {
-                    next.inflated(RawMarshaller.poolFull());
-                    busy = false;
+                    try {
+                        next.inflated(RawMarshaller.poolFull());
+                    } finally {
+                        busy = false;
+                    }
                 }
             }
         }
