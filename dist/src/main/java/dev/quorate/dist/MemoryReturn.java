@@ -67,6 +67,7 @@ final class MemoryReturn {
             } else if (oversized && marksConcurrently()) {
                 System.gc();
             }
+            lastHeapBytes = jvm.totalMemory();
         } catch (RuntimeException e) {
             Logs.of(MemoryReturn.class).warn("the process no longer returns free memory to the system", e);
             throw e;
