@@ -11,6 +11,11 @@ public final class BrowseCommands {
     private BrowseCommands() {}
 
     public static List<Command> all() {
-        return List.of(TreeCommand.create(), HistoryCommand.create(), ExportCommand.create(), ImportCommand.create());
+        return List.of(
+                TreeCommand.create(),
+                DuCommand.create(),
+                HistoryCommand.create(),
+                ExportCommand.create(),
+                ImportCommand.create());
     }
 }

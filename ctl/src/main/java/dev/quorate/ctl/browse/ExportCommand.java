@@ -113,10 +113,10 @@ final class ExportCommand {
     }
 
     private Json object(KeyValue row) {
-        json.open("{");
-        write("key", row.key());
-        write("value", row.value());
-        return json.close("}");
+        return json.open("{")
+                .textOrBase64("key", row.key())
+                .textOrBase64("value", row.value())
+                .close("}");
     }
 
     /** Returns whether the flag {@link #FORMAT} selects YAML. */
@@ -126,14 +126,5 @@ final class ExportCommand {
             case "yaml" -> true;
             default -> throw new ExitException(ExitException.BAD_FEATURE, "unsupported format: use json or yaml");
         };
-    }
-
-    private void write(String name, Bytes bytes) {
-        String text = bytes.toUtf8();
-        if (Bytes.utf8(text).equals(bytes)) {
-            json.name(name).textValue(text);
-        } else {
-            json.name(name + "_base64").bytesValue(bytes);
-        }
     }
 }

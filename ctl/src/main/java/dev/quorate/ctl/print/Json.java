@@ -136,6 +136,18 @@ public final class Json {
         return value.isEmpty() ? this : name(name).bytesValue(value);
     }
 
+    /**
+     * Writes bytes as text if they are UTF-8, and otherwise in Base64, with the suffix {@code _base64} in the name.
+     *
+     * @param name name of the field
+     */
+    public Json textOrBase64(String name, Bytes value) {
+        String text = value.toUtf8();
+        return Bytes.utf8(text).equals(value)
+                ? name(name).textValue(text)
+                : name(name + "_base64").bytesValue(value);
+    }
+
     /** Writes bytes in Base64 as an element or after a name. */
     public Json bytesValue(Bytes value) {
         return literal("\"" + Base64.getEncoder().encodeToString(value.toArray()) + "\"");

@@ -25,7 +25,8 @@ import org.apiguardian.api.API;
 /** {@code __complete}: called by completion scripts with the words of an incomplete command line. */
 @API(status = API.Status.INTERNAL)
 public final class CompleteCommand {
-    private static final Set<String> WITH_KEYS = Set.of("get", "put", "del", "watch", "tree", "history", "export");
+    private static final Set<String> WITH_KEYS =
+            Set.of("get", "put", "del", "watch", "tree", "du", "history", "export");
     private static final int KEYS_MAX = 100;
     private static final long KEYS_NANOS_MAX = 1_000_000_000;
 

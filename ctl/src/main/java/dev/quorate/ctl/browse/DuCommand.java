@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.browse;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.ctl.browse.Usage.Sum;
+import dev.quorate.ctl.client.PagedRange;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Output;
+import dev.quorate.ctl.io.Progress;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.line.Flag;
+import dev.quorate.ctl.print.Display.Format;
+import dev.quorate.ctl.print.Json;
+import dev.quorate.ctl.session.Session;
+import dev.quorate.ctl.text.Numbers;
+import dev.quorate.ctl.text.Quoted;
+import java.util.List;
+import java.util.Locale;
+
+/** {@code du}: prints the prefixes whose keys and values take the most bytes. */
+final class DuCommand {
+    private static final String LINE = "%8s %10s  %s";
+
+    private DuCommand() {}
+
+    static Command create() {
+        return new Command("du [prefix]", "Prints keys and bytes by prefix, the largest first")
+                .description("""
+                    Prints keys and bytes by prefix, the largest first. A prefix ends with a slash; a key with too few
+                    slashes for the depth has a line of its own.
+
+                    The bytes are those of the keys and values at one revision. The store is larger: it also holds old
+                    revisions, deleted keys and free space.\
+                    """)
+                .flags(
+                        Flag.number("depth", 1, "number of levels after the given prefix; 0 for single keys"),
+                        Flag.number("limit", 20, "number of lines, after which the rest is summed; 0 for all"))
+                .runs(DuCommand::run);
+    }
+
+    private static void run(Arguments arguments, Console console) {
+        long depth = arguments.number("depth");
+        long limit = arguments.number("limit");
+        if (arguments.count() > 1) {
+            throw ExitException.badArguments("du command needs at most one prefix");
+        } else if (depth < 0 || limit < 0) {
+            throw ExitException.badArguments("`--depth` and `--limit` must not be negative");
+        }
+        Session session = Session.of(arguments, console);
+        Format format = session.display().format();
+        if (format == Format.FIELDS || format == Format.PROTOBUF) {
+            throw new ExitException(ExitException.BAD_FEATURE, "unsupported output format: use simple or json");
+        }
+        Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
+        Usage usage = new Usage(prefix, depth, limit == 0 ? Long.MAX_VALUE : limit);
+        PagedRange pages = new PagedRange(session.timedCalls(), KeyRange.prefix(prefix), false);
+        pages.forEach(new Progress(console, "du"), usage::add);
+        if (format == Format.JSON) {
+            writeJson(new Json(console.out()), usage, pages.revision());
+        } else {
+            writeLines(console.out(), usage, pages.revision());
+        }
+    }
+
+    private static void writeLines(Output out, Usage usage, long revision) {
+        out.println(String.format(Locale.ROOT, LINE, "SIZE", "KEYS", "PREFIX"));
+        usage.finish().forEach(sum -> writeLine(out, sum, shown(sum.prefix())));
+        if (usage.rest().keys() > 0) {
+            writeLine(out, usage.rest(), "(the rest; --limit shows more)");
+        }
+        writeLine(out, usage.total(), "(total at revision " + revision + ")");
+    }
+
+    private static void writeLine(Output out, Sum sum, String name) {
+        out.println(String.format(Locale.ROOT, LINE, Numbers.size(sum.bytes()), sum.keys(), name));
+    }
+
+    /** Quotes a prefix that would otherwise be invisible, control the terminal, or look like the total. */
+    private static String shown(Bytes prefix) {
+        String text = prefix.toUtf8();
+        String quoted = Quoted.of(prefix);
+        return quoted.equals('"' + text + '"') && !text.contains(" ") ? text : quoted;
+    }
+
+    private static void writeJson(Json json, Usage usage, long revision) {
+        List<Sum> largest = usage.finish();
+        json.open("{").number("revision", revision).name("prefixes").open("[");
+        largest.forEach(sum -> writeCounts(json.open("{").textOrBase64("prefix", sum.prefix()), sum));
+        json.close("]");
+        writeCounts(json.name("rest").open("{"), usage.rest());
+        writeCounts(json.name("total").open("{"), usage.total());
+        json.close("}").endLine();
+    }
+
+    private static void writeCounts(Json json, Sum sum) {
+        json.name("keys").literal(Long.toString(sum.keys()));
+        json.name("bytes").literal(Long.toString(sum.bytes())).close("}");
+    }
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.ctl;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.dist.proxy.ProxyCommands;
+import dev.quorate.proxy.GrpcProxy;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Program;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * {@code du} prints the plain sums of the keys at one revision, or fails without output. The gRPC proxy stands for the
+ * servers without {@code RangeStream}. Strings of the model have one character per byte.
+ */
+@Timeout(180)
+class DuTest {
+    private static final List<String> PARTS =
+            List.of("/", "/", "/", "a", "a", "b", ".", "0", "\0", "\n", "\"", "\u00ff", "\u00c3\u00a9");
+
+    private final long seed = Long.getLong("seed", 1);
+    private final Random writes = new Random(seed);
+    private final EmbeddedMember member =
+            EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();
+    private final InProcessCtl ctl = new InProcessCtl(member.clientUrls().get(0));
+    private final Map<String, Integer> valueSizes = new TreeMap<>();
+    private final Map<Long, Map<String, Integer>> states = new HashMap<>();
+    private long revision;
+
+    private record Line(String prefix, long keys, long bytes) {}
+
+    @AfterEach
+    void stop() {
+        member.close();
+    }
+
+    private GrpcProxy proxy() throws IOException {
+        List<String> line =
+                List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=" + ctl.endpoint());
+        return (GrpcProxy) ProxyCommands.parse(line).start(cause -> {
+            throw new AssertionError(cause);
+        });
+    }
+
+    private static Bytes bytes(String raw) {
+        return Bytes.wrap(raw.getBytes(ISO_8859_1));
+    }
+
+    private void put(String key, int valueSize) {
+        PutRequest put = PutRequest.of(bytes(key), Bytes.wrap(new byte[valueSize]));
+        revision = member.kv().put(put).join().header().revision();
+        valueSizes.put(key, valueSize);
+    }
+
+    private void write() {
+        String key = writes.ints(1 + writes.nextInt(7), 0, PARTS.size())
+                .mapToObj(PARTS::get)
+                .collect(Collectors.joining());
+        if (writes.nextInt(4) == 0 && valueSizes.remove(key) != null) {
+            DeleteRangeRequest delete = new DeleteRangeRequest(KeyRange.single(bytes(key)), false);
+            revision = member.kv().deleteRange(delete).join().header().revision();
+        } else {
+            put(key, writes.nextInt(50) == 0 ? writes.nextInt(200_000) : writes.nextInt(4));
+        }
+    }
+
+    private void writeAndRecord() {
+        write();
+        states.put(revision, Map.copyOf(valueSizes));
+    }
+
+    private static Line sum(String name, List<Line> lines) {
+        return new Line(
+                name,
+                lines.stream().mapToLong(Line::keys).sum(),
+                lines.stream().mapToLong(Line::bytes).sum());
+    }
+
+    private static List<Line> plainSums(Map<String, Integer> state, String prefix, int depth, int limit) {
+        Pattern levels = Pattern.compile(Pattern.quote(prefix) + ".([^/]*/){" + depth + "}", Pattern.DOTALL);
+        Map<String, List<Line>> groups = new HashMap<>();
+        state.forEach((key, size) -> {
+            Matcher cut = levels.matcher(key);
+            if (key.startsWith(prefix)) {
+                groups.computeIfAbsent(depth > 0 && cut.lookingAt() ? cut.group() : key, any -> new ArrayList<>())
+                        .add(new Line(key, 1, key.length() + size));
+            }
+        });
+        List<Line> all = groups.entrySet().stream()
+                .map(group -> sum(group.getKey(), group.getValue()))
+                .sorted(Comparator.comparingLong((Line line) -> -line.bytes()).thenComparing(Line::prefix))
+                .toList();
+        int shown = limit == 0 ? all.size() : Math.min(limit, all.size());
+        List<Line> lines = new ArrayList<>(all.subList(0, shown));
+        lines.add(sum("rest", all.subList(shown, all.size())));
+        lines.add(sum("total", all));
+        return lines;
+    }
+
+    private static List<Line> printedSums(JsonObject json) {
+        List<Line> lines = new ArrayList<>();
+        for (Object each : json.getJsonArray("prefixes")) {
+            JsonObject sum = (JsonObject) each;
+            byte[] prefix = sum.containsKey("prefix")
+                    ? Bytes.utf8(sum.getString("prefix")).toArray()
+                    : Base64.getDecoder().decode(sum.getString("prefix_base64"));
+            lines.add(line(new String(prefix, ISO_8859_1), sum));
+        }
+        lines.add(line("rest", json.getJsonObject("rest")));
+        lines.add(line("total", json.getJsonObject("total")));
+        return lines;
+    }
+
+    private static Line line(String name, JsonObject sum) {
+        return new Line(name, sum.getLong("keys"), sum.getLong("bytes"));
+    }
+
+    @Test
+    void equalsPlainSumsWhileOtherKeysAreWritten() throws IOException {
+        Random random = new Random(seed);
+        IntStream.range(0, 1500).forEach(i -> write());
+        try (GrpcProxy proxy = proxy()) {
+            for (int round = 0; round < 30; round++) {
+                String prefix = List.of("", "", "/", "a", "a/", "/a", "missing").get(random.nextInt(7));
+                int depth = random.nextInt(4);
+                int limit = List.of(0, 1, 5, 20).get(random.nextInt(4));
+                String line = ("du -w json --depth " + depth + " --limit " + limit + " " + prefix).strip();
+                String where = "-Dseed=" + seed + ", round " + round + ": " + line;
+                String endpoint =
+                        round % 2 == 0 ? ctl.endpoint() : proxy.clientUrls().get(0);
+                states.clear();
+                writeAndRecord();
+
+                Program du = new InProcessCtl(endpoint, this::writeAndRecord).run(line, "");
+
+                assertThat(du.exitCode()).as("%s: %s", where, du.err()).isZero();
+                JsonObject json = new JsonObject(du.out());
+                assertThat(json.getLong("revision")).as(where).isLessThan(revision);
+                assertThat(printedSums(json))
+                        .as(where)
+                        .isEqualTo(plainSums(states.get(json.getLong("revision")), prefix, depth, limit));
+            }
+        }
+    }
+
+    @Test
+    void printsNoSumsIfItsRevisionIsCompacted() {
+        put("a", 1);
+        Runnable compact = () -> {
+            write();
+            member.kv().compact(new CompactionRequest(revision, true)).join();
+        };
+
+        Program du = new InProcessCtl(ctl.endpoint(), compact).run("du", "");
+
+        assertThat(du.exitCode()).isEqualTo(1);
+        assertThat(du.out()).isEmpty();
+        assertThat(du.err()).contains("was compacted before all its keys were read; run the command again");
+    }
+
+    @Test
+    void printsOneLineForEachPrefix() {
+        assertThat(ctl.run("du", "").out().lines()).endsWith("     0 B          0  (total at revision 1)");
+        put("/app/a", 1494);
+        put("/app/b/c", 992);
+        put("\u001b[2J\n\u00ff/x", 92);
+        put("(total at revision 1)", 29);
+        put("small", 1);
+
+        assertThat(ctl.run("du --limit 3", "").out().lines())
+                .containsExactly(
+                        "    SIZE       KEYS  PREFIX",
+                        "  2.5 kB          2  /app/",
+                        "   100 B          1  \"\\x1b[2J\\n\\xff/\"",
+                        "    50 B          1  \"(total at revision 1)\"",
+                        "     6 B          1  (the rest; --limit shows more)",
+                        "  2.7 kB          5  (total at revision 6)");
+    }
+
+    @Test
+    void refusesBadArguments() {
+        assertThat(ctl.run("du a b", "").err()).contains("at most one prefix");
+        assertThat(ctl.run("du --depth -1", "").err()).contains("must not be negative");
+        assertThat(ctl.run("du --limit -1", "").err()).contains("must not be negative");
+        assertThat(ctl.run("du -w fields", "").err()).contains("use simple or json");
+    }
+}
