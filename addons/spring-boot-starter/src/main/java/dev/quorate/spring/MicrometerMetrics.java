@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,7 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
 
     // Not a CompositeMeterRegistry, which warns if it gets a registry after its meters.
     private final List<MeterRegistry> registries = new ArrayList<>();
-    private final List<MeterBinder> meters = new ArrayList<>();
+    private final Map<Series, MeterBinder> meters = new LinkedHashMap<>();
 
     // Micrometer refers to the sources of values only weakly, and warns if one is registered twice.
     private final Map<Series, DoubleAdder> counters = new ConcurrentHashMap<>();
@@ -40,12 +41,12 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
     public synchronized void bindTo(MeterRegistry registry) {
         if (!registries.contains(registry)) {
             registries.add(registry);
-            meters.forEach(meter -> meter.bindTo(registry));
+            meters.values().forEach(meter -> meter.bindTo(registry));
         }
     }
 
-    private synchronized void add(MeterBinder meter) {
-        meters.add(meter);
+    private synchronized void add(Series series, MeterBinder meter) {
+        meters.put(series, meter);
         registries.forEach(meter::bindTo);
     }
 
@@ -53,9 +54,11 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
     public Counter counter(String name, String help, String... labels) {
         DoubleAdder sum = counters.computeIfAbsent(new Series(name, Tags.of(labels)), series -> {
             DoubleAdder first = new DoubleAdder();
-            add(FunctionCounter.builder(name, first, DoubleAdder::sum)
-                    .description(help)
-                    .tags(series.tags())::register);
+            add(
+                    series,
+                    FunctionCounter.builder(name, first, DoubleAdder::sum)
+                            .description(help)
+                            .tags(series.tags())::register);
             return first;
         });
         return sum::add;
@@ -65,13 +68,23 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
     public void gauge(String name, String help, DoubleSupplier value, String... labels) {
         Series series = new Series(name, Tags.of(labels));
         if (gauges.put(series, value) == null) {
-            add(Gauge.builder(
-                            name,
-                            gauges,
-                            latest -> latest.getOrDefault(series, value).getAsDouble())
-                    .description(help)
-                    .tags(series.tags())::register);
+            add(
+                    series,
+                    Gauge.builder(
+                                    name,
+                                    gauges,
+                                    latest -> latest.getOrDefault(series, value).getAsDouble())
+                            .description(help)
+                            .tags(series.tags())::register);
         }
+    }
+
+    @Override
+    public synchronized void removeGauge(String name, String help, String... labels) {
+        Series series = new Series(name, Tags.of(labels));
+        gauges.remove(series);
+        meters.remove(series);
+        registries.forEach(registry -> registry.find(name).tags(labels).gauges().forEach(registry::remove));
     }
 
     @Override
@@ -79,7 +92,7 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
         return histograms.computeIfAbsent(new Series(name, Tags.of(labels)), series -> {
             double[] bounds = Arrays.stream(buckets).filter(bound -> bound > 0).toArray();
             List<Histogram> copies = new CopyOnWriteArrayList<>();
-            add(registry -> copies.add(register(series, help, bounds, registry)));
+            add(series, registry -> copies.add(register(series, help, bounds, registry)));
             return value -> copies.forEach(copy -> copy.observe(value));
         });
     }

@@ -23,6 +23,12 @@ record BothMetrics(Metrics first, Metrics second) implements Metrics {
     }
 
     @Override
+    public void removeGauge(String name, String help, String... labels) {
+        first.removeGauge(name, help, labels);
+        second.removeGauge(name, help, labels);
+    }
+
+    @Override
     public Histogram histogram(String name, String help, double[] buckets, String... labels) {
         Histogram one = first.histogram(name, help, buckets, labels);
         Histogram other = second.histogram(name, help, buckets, labels);

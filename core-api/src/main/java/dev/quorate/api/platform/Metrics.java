@@ -55,6 +55,11 @@ public interface Metrics {
      */
     void gauge(String name, String help, DoubleSupplier value, String... labels);
 
+    /** Removes the gauge with a name and labels. Unless this is overridden, the gauge stays and becomes NaN. */
+    default void removeGauge(String name, String help, String... labels) {
+        gauge(name, help, () -> Double.NaN, labels);
+    }
+
     /**
      * Registers a histogram.
      *

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /**
  * Files with certificates, keys and revocations. An empty path means that the file is not configured. All of them are
- * read again for each connection, except {@code trustedCaFile}; same as etcd.
+ * read again for each connection.
  *
  * @param certFile server certificate in PEM, followed by its intermediate certificates
  * @param keyFile private key of {@code certFile} in PEM: PKCS #1, PKCS #8 or SEC 1, not encrypted

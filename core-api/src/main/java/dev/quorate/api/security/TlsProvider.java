@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.security;
 
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apiguardian.api.API;
 
 /**
@@ -59,6 +63,18 @@ public interface TlsProvider {
      */
     default Tls.Credentials loadClient(TlsSettings settings) throws IOException {
         return load(settings).client();
+    }
+
+    /**
+     * Follows the files of credentials that this provider has loaded, and reports their expiry in the log and as
+     * metrics, until the result is closed. Does nothing unless overridden.
+     *
+     * @param uses the credentials, by the name of their use
+     */
+    @API(status = API.Status.INTERNAL)
+    default AutoCloseable monitor(
+            Map<String, List<Tls.Credentials>> uses, Metrics metrics, Clock clock, FaultHandler faults) {
+        return () -> {};
     }
 
     /**

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -194,9 +195,18 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
                 listener(tls),
                 metricsUrl.isEmpty() ? List.of() : List.of(metricsUrl));
         Metrics metrics = Adapters.INSTALLED.first(Metrics.class).orElse(Metrics.NONE);
+        Map<String, List<Tls.Credentials>> uses = Map.of(
+                "client", tls == null ? List.of() : List.of(tls.server()),
+                "member", memberTls == null ? List.of() : List.of(memberTls));
+        AutoCloseable monitor = tls == null && memberTls == null
+                ? () -> {}
+                : EndpointFlags.tlsProvider().monitor(uses, metrics, new WallClock(), failure);
         GrpcProxy proxy = GrpcProxy.start(settings, metrics, failure);
         LOG.atInfo().addKeyValue("address", flags.listenAddress()).log("started gRPC proxy");
-        return proxy;
+        return () -> {
+            monitor.close();
+            proxy.close();
+        };
     }
 
     /** Checks the settings that exclude each other. Returns the TLS versions and cipher suites for clients. */
@@ -278,7 +288,7 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
                 false);
     }
 
-    /** Clock for the duration of logged requests. */
+    /** Clock for the duration of logged requests, and for the expiry of certificates. */
     private static final class WallClock implements Clock {
         private static final long NANOS_PER_SECOND = 1_000_000_000;
 

@@ -293,6 +293,7 @@ public final class RunningMember implements AutoCloseable {
         if (!writes) {
             reservePorts(provider);
         }
+        parts.own(setup.monitor(metrics, faults));
         return certificates;
     }
 

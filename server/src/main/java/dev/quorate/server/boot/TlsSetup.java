@@ -3,6 +3,8 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
@@ -16,7 +18,9 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.TlsConfig;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,6 +39,8 @@ final class TlsSetup {
     private final MemberConfig config;
     private final Clock clock;
     private final Adapters adapters;
+    private final Map<String, List<Tls.Credentials>> uses = new HashMap<>();
+    private @Nullable TlsProvider provider;
 
     TlsSetup(MemberConfig config, Clock clock, Adapters adapters) {
         this.adapters = adapters;
@@ -57,9 +63,13 @@ final class TlsSetup {
                         + " with HTTPS scheme");
             }
         }
-        return settings == null
+        Tls tls = settings == null
                 ? null
                 : load(settings.withRules(settings.rules().withClientAddress(false)), "client");
+        if (tls != null && urls.stream().anyMatch(TlsSetup::isSecure)) {
+            uses.put("client", List.of(tls.server()));
+        }
+        return tls;
     }
 
     /** Rejects cipher suites that etcd's HTTP/2 library rejects at start-up. */
@@ -85,7 +95,9 @@ final class TlsSetup {
             throw new BootException(
                     "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
         }
-        return load(settings, "metrics");
+        Tls tls = load(settings, "metrics");
+        uses.putIfAbsent("client", List.of(tls.server()));
+        return tls;
     }
 
     /** Returns the TLS configuration for peers; null if there is none. */
@@ -104,6 +116,7 @@ final class TlsSetup {
             return null;
         }
         Tls tls = load(settings.withRules(settings.rules().withServerName(serverName(settings))), "peer");
+        uses.put("peer", List.of(tls.server(), tls.client()));
         return new PeerTls(
                 tls.server()::newContext,
                 tls.client()::newContext,
@@ -129,8 +142,16 @@ final class TlsSetup {
     }
 
     private TlsProvider provider() {
-        return adapters.first(TlsProvider.class)
-                .orElseThrow(() -> new BootException("no TLS provider is on the class path: add quorate-security"));
+        if (provider == null) {
+            provider = adapters.first(TlsProvider.class)
+                    .orElseThrow(() -> new BootException("no TLS provider is on the class path: add quorate-security"));
+        }
+        return provider;
+    }
+
+    /** Reports the expiry of the certificates that were loaded, until the result is closed. */
+    AutoCloseable monitor(Metrics metrics, FaultHandler faults) {
+        return uses.isEmpty() ? () -> {} : provider().monitor(uses, metrics, clock, faults);
     }
 
     /** Returns the settings with a self-signed certificate if there should be one; null if there is no certificate. */

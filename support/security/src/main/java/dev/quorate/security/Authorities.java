@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -45,6 +46,17 @@ import org.jspecify.annotations.Nullable;
 record Authorities(List<X509Certificate> trusted, String unread) {
     private static final int SIGNS_CERTIFICATES = 5; // index in X509Certificate.getKeyUsage
     private static final String ANY_PURPOSE = "2.5.29.37.0";
+
+    /**
+     * Origin of authorities.
+     *
+     * @param file empty for those of the platform, which are read once
+     */
+    record Source(String file, Supplier<Authorities> reader) {
+        Authorities read() {
+            return reader.get();
+        }
+    }
 
     /** Use of a certificate. */
     enum Purpose {

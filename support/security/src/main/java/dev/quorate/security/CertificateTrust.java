@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class CertificateTrust extends X509ExtendedTrustManager {
     private static final String ENGINE_REQUIRED = "tls: certificates can be verified only for an SSLEngine";
 
-    private final @Nullable Authorities authorities;
+    private final Authorities.@Nullable Source authorities;
     private final CertificateRules rules;
     private final @Nullable RevocationList revoked;
     private final CertificateHosts.Resolver resolver;
@@ -38,7 +38,7 @@ final class CertificateTrust extends X509ExtendedTrustManager {
      * @param resolver looks up names
      */
     CertificateTrust(
-            @Nullable Authorities authorities,
+            Authorities.@Nullable Source authorities,
             CertificateRules rules,
             @Nullable RevocationList revoked,
             CertificateHosts.Resolver resolver) {
@@ -53,7 +53,7 @@ final class CertificateTrust extends X509ExtendedTrustManager {
         if (authorities == null) {
             throw new CertificateException("x509: certificate signed by unknown authority");
         }
-        authorities.verify(chain, Authorities.Purpose.CLIENT);
+        authorities.read().verify(chain, Authorities.Purpose.CLIENT);
         checkRules(chain[0]);
         if (rules.clientAddress()) {
             CertificateHosts.of(chain[0]).checkClient(requireHost(engine.getPeerHost()), resolver);
@@ -76,7 +76,7 @@ final class CertificateTrust extends X509ExtendedTrustManager {
 
     private void checkServer(X509Certificate[] chain, @Nullable String host) throws CertificateException {
         if (authorities != null) {
-            authorities.verify(chain, Authorities.Purpose.SERVER);
+            authorities.read().verify(chain, Authorities.Purpose.SERVER);
             CertificateHosts.of(chain[0])
                     .checkServer(rules.serverName().isEmpty() ? requireHost(host) : rules.serverName());
         }
@@ -103,11 +103,16 @@ final class CertificateTrust extends X509ExtendedTrustManager {
         return rules.hosts().stream().anyMatch(hosts::includes);
     }
 
+    /** Returns the file of the authorities; empty if there is none. */
+    String authoritiesFile() {
+        return authorities == null ? "" : authorities.file();
+    }
+
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return authorities == null
                 ? new X509Certificate[0]
-                : authorities.trusted().toArray(X509Certificate[]::new);
+                : authorities.read().trusted().toArray(X509Certificate[]::new);
     }
 
     @Override

@@ -33,6 +33,7 @@ final class FileKeys extends X509ExtendedKeyManager {
     private final String certFile;
     private final String keyFile;
     private final String owner;
+    private final boolean selfSigned;
     private final ParsedFiles<Version> files;
     private final AtomicInteger readVersions = new AtomicInteger();
     private volatile List<Version> versions = List.of(); // latest first, at most two
@@ -44,11 +45,13 @@ final class FileKeys extends X509ExtendedKeyManager {
      * @param certFile certificate with its intermediate certificates; empty for a client without one
      * @param keyFile private key
      * @param owner owner of the certificate, for log messages
+     * @param selfSigned whether {@link SelfSigned} has made the files
      */
-    FileKeys(String certFile, String keyFile, String owner) {
+    FileKeys(String certFile, String keyFile, String owner, boolean selfSigned) {
         this.certFile = certFile;
         this.keyFile = keyFile;
         this.owner = owner;
+        this.selfSigned = selfSigned;
         files = new ParsedFiles<>(
                 List.of(certFile, keyFile),
                 contents -> new Version(
@@ -62,7 +65,24 @@ final class FileKeys extends X509ExtendedKeyManager {
      * @throws IOException if a file is missing or malformed, or if key and certificate do not match
      */
     void verify() throws IOException {
-        files.get();
+        remember(files.get());
+    }
+
+    String certFile() {
+        return certFile;
+    }
+
+    /** Returns how an operator renews the certificate. */
+    String renewal() {
+        return selfSigned
+                ? "delete the file and restart, which creates a new one"
+                : "replace the certificate and its key";
+    }
+
+    /** Reads the files, and returns their certificates, or the last valid ones. */
+    List<X509Certificate> lastValidChain() {
+        current();
+        return versions.isEmpty() ? List.of() : versions.get(0).identity.chain();
     }
 
     /** Returns the current version of the files; null if there are none or if they are invalid. */

@@ -2,6 +2,7 @@
 package dev.quorate.security;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -78,6 +79,8 @@ final class ParsedFiles<T> {
             return Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("open " + file + ": permission denied", e);
         } catch (IOException | InvalidPathException e) {
             throw new IOException("open " + file + ": " + e.getMessage(), e);
         }

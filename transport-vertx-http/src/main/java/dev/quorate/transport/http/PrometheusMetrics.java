@@ -39,6 +39,11 @@ public final class PrometheusMetrics implements Metrics {
     }
 
     @Override
+    public void removeGauge(String name, String help, String... labels) {
+        receiver.removeGauge(name, help, labels);
+    }
+
+    @Override
     public Histogram histogram(String name, String help, double[] buckets, String... labels) {
         return receiver.histogram(name, help, buckets, labels);
     }

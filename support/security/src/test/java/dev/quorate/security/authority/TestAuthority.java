@@ -63,6 +63,12 @@ public final class TestAuthority {
         return new TestAuthority(folder, keys, sign(spec, keys, name, keys, BigInteger.ONE, true), List.of());
     }
 
+    /** Creates an authority with the key of this one, and a new certificate that it signs itself. */
+    public TestAuthority renewed(CertificateSpec spec) {
+        spec.usage(KeyUsage.keyCertSign | KeyUsage.cRLSign);
+        return new TestAuthority(folder, keys, sign(spec, keys, subjectOf(spec), keys, nextSerial(), true), List.of());
+    }
+
     /** Creates an authority whose certificate is signed by this one. */
     public TestAuthority subordinate(String name) {
         KeyPair pair = newKeys("EC");

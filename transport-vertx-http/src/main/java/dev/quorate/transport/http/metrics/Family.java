@@ -56,6 +56,10 @@ final class Family {
         samples.put(labels.text(), (text, shown, with) -> text.sample(shown, with, value.getAsDouble()));
     }
 
+    void remove(Labels labels) {
+        samples.remove(labels.text());
+    }
+
     Metrics.Histogram histogram(Labels labels, double[] buckets) {
         check(labels);
         return (HistogramSample) samples.computeIfAbsent(labels.text(), none -> new HistogramSample(buckets));

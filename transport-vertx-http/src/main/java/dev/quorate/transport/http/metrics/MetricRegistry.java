@@ -49,6 +49,11 @@ public final class MetricRegistry implements Metrics {
     }
 
     @Override
+    public void removeGauge(String name, String help, String... labels) {
+        family(name, help, Family.Kind.GAUGE).remove(Labels.of(labels));
+    }
+
+    @Override
     public Histogram histogram(String name, String help, double[] buckets, String... labels) {
         return family(name, help, Family.Kind.HISTOGRAM).histogram(Labels.of(labels), buckets);
     }

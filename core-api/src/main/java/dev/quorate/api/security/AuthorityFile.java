@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.security;
+
+import dev.quorate.api.text.FailureText;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
+
+/** Trusted authorities that follow their file. A damaged file keeps the previous ones. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class AuthorityFile {
+    /** Reads the content of the file. */
+    public interface Source {
+        byte[] read() throws IOException;
+    }
+
+    private final String file;
+    private final Source source;
+    private final Consumer<String> warnings;
+    private final Consumer<String> notes;
+    private byte[] content; // of the trusted authorities; guarded by this, like the fields below
+    private List<X509Certificate> trusted;
+    private boolean whole;
+    private String reported = "";
+
+    /**
+     * Reads the file. Like etcd at its start, it takes the complete certificates of a damaged one.
+     *
+     * @param regular false for a pipe, which can be read only once
+     */
+    public AuthorityFile(String file, boolean regular, Source source, Consumer<String> warnings, Consumer<String> notes)
+            throws IOException {
+        byte[] first = source.read();
+        this.file = file;
+        this.source = regular ? source : () -> first;
+        this.warnings = warnings;
+        this.notes = notes;
+        content = first;
+        trusted = List.copyOf(PemFiles.certificates(file, first));
+    }
+
+    /** Reads the file, and returns the authorities. The lock keeps an older reading from replacing a newer one. */
+    public synchronized List<X509Certificate> read() {
+        try {
+            byte[] next = source.read();
+            boolean changed = !Arrays.equals(next, content);
+            if (changed || !whole) {
+                trusted = PemFiles.wholeCertificates(file, next);
+                content = next;
+                whole = true;
+            }
+            if (changed || !reported.isEmpty()) {
+                notes.accept("read the trusted authorities of " + file + " again; it has " + trusted.size());
+            }
+            reported = "";
+        } catch (IOException e) {
+            String warning = "cannot use the file of trusted authorities " + file + ": " + FailureText.of(e)
+                    + "; replace it with a complete file. Until then, the " + trusted.size()
+                    + " read before stay trusted";
+            if (!warning.equals(reported)) {
+                warnings.accept(warning);
+            }
+            reported = warning;
+        }
+        return trusted;
+    }
+}
