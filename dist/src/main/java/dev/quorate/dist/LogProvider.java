@@ -12,7 +12,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
  * Connects SLF4J to Logback without a configuration file; {@link dev.quorate.dist.log.Logging} configures it in code.
- * The provider of Logback searches for a file first, which delays the start. The launcher selects this one with
+ * The provider of Logback searches for a file first, which delays the start. {@link Main} selects this one with
  * {@code slf4j.provider}.
  */
 @API(status = API.Status.INTERNAL)
