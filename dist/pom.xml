@@ -39,6 +39,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-ctl</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-tracing</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

@@ -47,6 +47,7 @@ module dev.quorate.api {
             dev.quorate.proxy,
             dev.quorate.server,
             dev.quorate.shaded.client,
+            dev.quorate.tracing,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,
             dev.quorate.wire;
@@ -63,6 +64,7 @@ module dev.quorate.api {
             dev.quorate.storage.bbolt,
             dev.quorate.storage.h2,
             dev.quorate.storage.rocksdb,
+            dev.quorate.tracing,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,
             dev.quorate.transport.peer;
@@ -79,6 +81,7 @@ module dev.quorate.api {
             dev.quorate.raft,
             dev.quorate.security,
             dev.quorate.server,
+            dev.quorate.tracing,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,
             dev.quorate.transport.peer;

@@ -3,9 +3,14 @@ package dev.quorate.dist.settings;
 
 import static dev.quorate.server.config.ConfigRules.refuseIf;
 
+import dev.quorate.api.transport.CallTracer;
 import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.Setting;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param logFormat {@code json} or {@code console}
  * @param logOutputs streams and files, with commas between them
  * @param logRotation limits of the log file as JSON; null if it is not rotated
+ * @param tracing null if tracing is off
  */
 @API(status = API.Status.INTERNAL)
 public record ProcessFlags(
         String logLevel,
         String logFormat,
         String logOutputs,
-        @Nullable String logRotation) {
+        @Nullable String logRotation,
+        CallTracer.@Nullable Settings tracing) {
     private static final List<String> OF_OLD_VERSIONS = List.of(
             "cluster-active-size",
             "cluster-remove-delay",
@@ -48,7 +55,7 @@ public record ProcessFlags(
         refuseIf(
                 fallback.equals("proxy"),
                 "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
-        ProcessFlags logging = logging(in);
+        ProcessFlags logging = logging(in, tracing(in));
         in.group("Process");
         in.flag("config-file", "YAML file with the settings. All other flags and variables are then ignored.")
                 .withoutKey()
@@ -57,16 +64,6 @@ public record ProcessFlags(
         replaced(in, "enable-pprof", "Profile with `jcmd` instead.").bool(false);
         replaced(in, "memory-mlock", "Forbid swapping in the service manager instead.")
                 .bool(false);
-        replaced(in, "enable-distributed-tracing", "Use the Java agent of OpenTelemetry instead.")
-                .bool(false);
-        replaced(in, "distributed-tracing-address", "Give the address of the collector to that agent.")
-                .text("localhost:4317");
-        replaced(in, "distributed-tracing-service-name", "Give the name of the service to that agent.")
-                .text("etcd");
-        replaced(in, "distributed-tracing-instance-id", "Give the id of the instance to that agent.")
-                .text("");
-        replaced(in, "distributed-tracing-sampling-rate", "Give the rate of samples to that agent.")
-                .number(0);
         for (String name : OF_OLD_VERSIONS) {
             in.flag(name, "A flag of old versions of etcd.")
                     .withoutKey()
@@ -80,7 +77,43 @@ public record ProcessFlags(
         return in.flag(name, description).without(Setting.Effect.REPLACED);
     }
 
-    private static ProcessFlags logging(Declarations in) {
+    private static CallTracer.@Nullable Settings tracing(Declarations in) {
+        in.group("Tracing");
+        boolean enabled = in.flag(
+                        "enable-distributed-tracing", "Send spans of client calls to an OpenTelemetry collector.")
+                .bool(false);
+        String address = in.flag(
+                        "distributed-tracing-address",
+                        "Host and port of the collector, for OTLP over gRPC without TLS.")
+                .text("localhost:4317");
+        String service = in.flag("distributed-tracing-service-name", "The attribute `service.name` of the spans.")
+                .text("etcd");
+        String instance = in.flag(
+                        "distributed-tracing-instance-id",
+                        "The attribute `service.instance.id`; give each member its own.")
+                .text("");
+        int rate = in.flag(
+                        "distributed-tracing-sampling-rate",
+                        "How many of a million calls without `traceparent` are sampled.")
+                .number(0);
+        if (!enabled) {
+            return null;
+        }
+        refuseIf(
+                rate < 0 || rate > CallTracer.MILLION, "--distributed-tracing-sampling-rate must be from 0 to 1000000");
+        Matcher parts = Pattern.compile("(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})")
+                .matcher(address);
+        int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
+        refuseIf(
+                port < 1 || port > 65_535,
+                "--distributed-tracing-address must be a host and a port, such as localhost:4317, but is \"" + address
+                        + "\"");
+        String host = Objects.requireNonNullElse(parts.group(1), parts.group(2));
+        return new CallTracer.Settings(
+                InetSocketAddress.createUnresolved(host.isEmpty() ? "localhost" : host, port), service, instance, rate);
+    }
+
+    private static ProcessFlags logging(Declarations in, CallTracer.@Nullable Settings tracing) {
         in.group("Logging");
         String level = in.flag("log-level", "Lowest level to log: `debug`, `info`, `warn` or `error`.")
                 .text("info");
@@ -112,6 +145,6 @@ public record ProcessFlags(
                         && (used.size() != 1
                                 || List.of("default", "stdout", "stderr").contains(used.get(0))),
                 "--log-outputs requires a single file path when --log-rotate-config-json is defined");
-        return new ProcessFlags(level, format, joined, rotated ? rotation : null);
+        return new ProcessFlags(level, format, joined, rotated ? rotation : null, tracing);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.security.CertificateRules;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.transport.CallTracer;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.config.InvalidSettingException;
@@ -16,6 +17,7 @@ import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -360,6 +362,31 @@ class SettingsTest {
                 .isEqualTo("a");
         assertThat(settings.member().config().clients().tls().auto()).isFalse();
         assertThat(settings.member().config().peers().tls().auto()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"otel_collector:1,otel_collector", "[::1]:1,::1", ":1,localhost"})
+    void configuresTracing(String address, String host) {
+        Settings settings = of(
+                Map.of("enable-distributed-tracing", "true", "distributed-tracing-sampling-rate", "1000000"),
+                Map.of("ETCD_DISTRIBUTED_TRACING_ADDRESS", address + "\r"));
+        assertThat(settings.process().tracing())
+                .isEqualTo(new CallTracer.Settings(InetSocketAddress.createUnresolved(host, 1), "etcd", "", 1_000_000));
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "address,''", "address,collector", "address,http://collector:4317", "address,collector:0",
+                "address,collector:65536",
+        "address,::1:4317", "address,a b:4317", "sampling-rate,-1", "sampling-rate,1000001", "sampling-rate,4294967296"
+    })
+    void refusesAnInvalidSettingOfTracingOnlyIfThatIsOn(String name, String value) {
+        String flag = "distributed-tracing-" + name;
+        assertThat(of(Map.of(flag, value), Map.of()).process().tracing()).isNull();
+        assertThatThrownBy(of(Map.of(flag, value, "enable-distributed-tracing", "true"), Map.of())::process)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageStartingWith("--" + flag + " must be");
     }
 
     @Test

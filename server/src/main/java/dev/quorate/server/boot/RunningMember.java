@@ -15,6 +15,7 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.api.transport.CallTracer;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
@@ -659,7 +660,11 @@ public final class RunningMember implements AutoCloseable {
                 config.service().requestBytesMax(),
                 config.clients().concurrentStreamsMax(),
                 config.clients().keepAlive(),
-                new CallMonitoring(monitoring.slowCall(), monitoring.callHistograms(), clock),
+                new CallMonitoring(
+                        monitoring.slowCall(),
+                        monitoring.callHistograms(),
+                        clock,
+                        adapters.passed(CallTracer.class).orElse(null)),
                 config.peers().sockets().reusePort());
     }
 

@@ -5,11 +5,13 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.api.transport.CallTracer;
 import dev.quorate.wire.rpc.RpcCounters;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -19,9 +21,11 @@ import io.grpc.Status;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts calls, messages and bytes. Metric names are those of go-grpc-prometheus and etcd. Thread-safe.
+ * Counts calls, messages and bytes, and reports them to the tracer. Metric names are those of go-grpc-prometheus and
+ * etcd. Thread-safe.
  *
  * <p>This is the outermost interceptor, so its listener also handles exceptions of the call handlers. A separate
  * listener for that would cost one object per call.
@@ -73,13 +77,23 @@ final class CallCounters implements ServerInterceptor {
         RpcCounters method = of(call.getMethodDescriptor());
         method.started();
         (isUnary(call) ? unaryVersions : streamVersions).count(headers);
-        Counted<Q, A> counted = new Counted<>(call, method);
+        Counted<Q, A> counted = new Counted<>(call, method, startSpan(call, headers));
         try {
             return new CountedListener<>(next.startCall(counted, headers), counted);
         } catch (RuntimeException | Error e) {
             guard.failed(counted, e);
             return new ServerCall.Listener<>() {};
         }
+    }
+
+    private CallTracer.@Nullable Span startSpan(ServerCall<?, ?> call, Metadata headers) {
+        CallTracer tracer = monitoring.tracer();
+        return tracer == null
+                ? null
+                : tracer.start(
+                        call.getMethodDescriptor().getFullMethodName(),
+                        name -> headers.getAll(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)),
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
     }
 
     /** Counts received messages, and closes the call if its listener throws an exception. */
@@ -98,6 +112,9 @@ final class CallCounters implements ServerInterceptor {
                 receivedBytes.add(bytes.length());
             }
             try {
+                if (call.span != null && message instanceof Bytes request) {
+                    call.span.received(request);
+                }
                 super.onMessage(message);
             } catch (RuntimeException | Error e) {
                 guard.failed(call, e);
@@ -136,13 +153,15 @@ final class CallCounters implements ServerInterceptor {
     /** Counts sent messages and the final status. */
     private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final RpcCounters method;
+        private final CallTracer.@Nullable Span span;
         private final boolean unary;
         private final long startNanos;
         private boolean responded;
         private boolean ended;
 
-        Counted(ServerCall<Q, A> call, RpcCounters method) {
+        Counted(ServerCall<Q, A> call, RpcCounters method, CallTracer.@Nullable Span span) {
             super(call);
+            this.span = span;
             this.method = method;
             unary = isUnary(call);
             startNanos = monitoring.histograms() ? monitoring.clock().monotonicNanos() : 0;
@@ -160,7 +179,7 @@ final class CallCounters implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            end(status.getCode());
+            end(status);
             super.close(status, trailers);
         }
 
@@ -170,13 +189,17 @@ final class CallCounters implements ServerInterceptor {
          */
         void cancelled() {
             Deadline deadline = unary ? Context.current().getDeadline() : null;
-            end(deadline != null && deadline.isExpired() ? Status.Code.DEADLINE_EXCEEDED : Status.Code.CANCELLED);
+            end(deadline != null && deadline.isExpired() ? Status.DEADLINE_EXCEEDED : Status.CANCELLED);
         }
 
-        void end(Status.Code code) {
+        void end(Status status) {
             if (!ended) {
                 ended = true;
-                method.handled(CODES[code.value()]);
+                StatusCode code = CODES[status.getCode().value()];
+                method.handled(code);
+                if (span != null) {
+                    span.end(code, Objects.requireNonNullElse(status.getDescription(), ""));
+                }
                 if (monitoring.histograms()) {
                     method.took(monitoring.clock().monotonicNanos() - startNanos);
                 }

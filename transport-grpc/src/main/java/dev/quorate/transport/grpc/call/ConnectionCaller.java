@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.security.CommonName;
 import dev.quorate.api.text.AddressText;
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,7 +33,7 @@ public final class ConnectionCaller {
     }
 
     /**
-     * Returns the attributes with the caller of a connection.
+     * Returns the attributes with the caller and the local address of a connection.
      *
      * @param context handler of a connection after its TLS handshake, if any
      */
@@ -41,7 +42,10 @@ public final class ConnectionCaller {
                 "",
                 certificateName(context.pipeline().get(SslHandler.class)),
                 AddressText.of(context.channel().remoteAddress()));
-        return Attributes.newBuilder().set(KEY, caller).build();
+        return Attributes.newBuilder()
+                .set(KEY, caller)
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress())
+                .build();
     }
 
     /** Adds attributes to the event by which grpc-netty starts a connection; returns other events as they are. */

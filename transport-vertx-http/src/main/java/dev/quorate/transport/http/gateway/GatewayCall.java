@@ -12,7 +12,9 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.message.EncodedResponse;
 import dev.quorate.api.rpc.ElectionMethods;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.api.transport.CallTracer;
 import dev.quorate.log.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -25,6 +27,7 @@ import dev.quorate.wire.rpc.RpcTable;
 import dev.quorate.wire.rpc.ServerStreamRpc;
 import dev.quorate.wire.rpc.UnaryRpc;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -35,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
@@ -80,6 +84,7 @@ final class GatewayCall {
     private final JsonValues values;
     private final RpcCounters counters;
     private final ResponseMemory memory;
+    private volatile CallTracer.@Nullable Span span;
 
     /** Completes on the event loop when the caller is identified. Nothing is read before. */
     private final CompletableFuture<Void> identified = new CompletableFuture<>();
@@ -149,9 +154,10 @@ final class GatewayCall {
     }
 
     private CompletableFuture<Reply> stream(Supplier<CompletableFuture<? extends Responses>> start) {
-        return new GatewayStream(method.response(), settings, counters)
+        return new GatewayStream(method.response(), settings, counters, code -> endSpan(code, null))
                 .open(
                         () -> {
+                            startSpan();
                             admit();
                             return start.get();
                         },
@@ -218,6 +224,7 @@ final class GatewayCall {
                         .whenComplete((message, failure) -> values.release())
                         .thenApply(message -> {
                             counters.received(); // etcd counts the end as well
+                            trace(message);
                             return value.isEmpty() ? Optional.empty() : Optional.of(message);
                         }));
     }
@@ -283,6 +290,7 @@ final class GatewayCall {
     }
 
     private <A> CompletableFuture<A> call(UnaryRpc<?, A> rpc, Bytes message, long timeoutNanos) {
+        trace(message);
         admit();
         Services services = settings.services().as(caller());
         CompletableFuture<A> response = message.length() <= SHORT_BYTES
@@ -302,6 +310,7 @@ final class GatewayCall {
         CompletableFuture<Void> slot = settings.slots().acquire();
         request.disconnected().thenRun(() -> slot.cancel(false));
         return slot.thenCompose(granted -> {
+            startSpan();
             counters.started();
             counters.received();
             long startNanos = settings.monitoring().clock().monotonicNanos();
@@ -309,12 +318,36 @@ final class GatewayCall {
                     .whenCompleteAsync(
                             (result, failure) -> {
                                 counters.sent(); // etcd counts an error as response
-                                counters.handled(failure == null ? StatusCode.OK : GatewayStatus.codeOf(failure));
+                                StatusCode code = failure == null ? StatusCode.OK : GatewayStatus.codeOf(failure);
+                                counters.handled(code);
+                                endSpan(code, failure);
                                 counters.took(settings.monitoring().clock().monotonicNanos() - startNanos);
                                 settings.slots().release();
                             },
                             settings.loop());
         });
+    }
+
+    /** Takes the parent from metadata, as etcd does, or else from the headers that HTTP clients send. */
+    private void startSpan() {
+        CallTracer tracer = settings.monitoring().tracer();
+        if (tracer != null) {
+            Map<String, List<String>> headers = request.headers();
+            String prefix = headers.containsKey("Grpc-Metadata-Traceparent") ? "Grpc-Metadata-" : "";
+            span = tracer.start(method.rpc().name(), name -> headers.get(prefix + name), null);
+        }
+    }
+
+    private void trace(Bytes message) {
+        if (span != null) {
+            span.received(message);
+        }
+    }
+
+    private void endSpan(StatusCode code, @Nullable Throwable failure) {
+        if (span != null) {
+            span.end(code, failure == null ? "" : FailureText.of(EtcdException.causeOf(failure)));
+        }
     }
 
     private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> call) {

@@ -12,6 +12,7 @@ import dev.quorate.wire.rpc.RpcCounters;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class GatewayStream {
     private final Descriptor type;
     private final CallSlots slots;
     private final RpcCounters counters;
+    private final Consumer<StatusCode> onEnd;
     private final Executor loop;
     private final Clock clock;
     private long startNanos;
@@ -36,8 +38,10 @@ final class GatewayStream {
      * Creates a call.
      *
      * @param counters counts the call and its responses
+     * @param onEnd called with the final status of a call that has started
      */
-    GatewayStream(Descriptor type, GatewayCall.Settings settings, RpcCounters counters) {
+    GatewayStream(Descriptor type, GatewayCall.Settings settings, RpcCounters counters, Consumer<StatusCode> onEnd) {
+        this.onEnd = onEnd;
         this.type = type;
         this.slots = settings.slots();
         this.counters = counters;
@@ -102,6 +106,7 @@ final class GatewayStream {
             }
             if (hasSlot) {
                 counters.handled(code);
+                onEnd.accept(code);
                 counters.took(clock.monotonicNanos() - startNanos);
                 slots.release();
             }
