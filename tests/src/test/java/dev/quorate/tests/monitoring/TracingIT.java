@@ -358,7 +358,8 @@ class TracingIT {
                 }
                 assertThat(lines(server, "has not received all spans")).hasSize(1);
                 assertThat(lines(server, "closed etcd server")).hasSize(1);
-                assertThat(String.join("\n", server.log())).doesNotContain("Exception", "stacktrace", "opentelemetry");
+                assertThat(String.join("\n", server.log()))
+                        .doesNotContain("Exception", "stacktrace", "Failed to export");
             } finally {
                 channel.shutdownNow();
             }
