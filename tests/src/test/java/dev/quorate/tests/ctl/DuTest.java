@@ -2,6 +2,7 @@
 package dev.quorate.tests.ctl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
@@ -13,7 +14,6 @@ import dev.quorate.dist.proxy.ProxyCommands;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Program;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * {@code du} prints the plain sums of the keys at one revision, or fails without output. The gRPC proxy stands for the
@@ -119,22 +121,29 @@ class DuTest {
         return lines;
     }
 
-    private static List<Line> printedSums(JsonObject json) {
+    private static Object field(Object json, String name) {
+        return requireNonNull(((Map<?, ?>) json).get(name), name);
+    }
+
+    private static long number(Object json, String name) {
+        return ((Number) field(json, name)).longValue();
+    }
+
+    private static List<Line> printedSums(Object json) {
         List<Line> lines = new ArrayList<>();
-        for (Object each : json.getJsonArray("prefixes")) {
-            JsonObject sum = (JsonObject) each;
-            byte[] prefix = sum.containsKey("prefix")
-                    ? Bytes.utf8(sum.getString("prefix")).toArray()
-                    : Base64.getDecoder().decode(sum.getString("prefix_base64"));
+        for (Object sum : (List<?>) field(json, "prefixes")) {
+            byte[] prefix = ((Map<?, ?>) sum).get("prefix") instanceof String text
+                    ? Bytes.utf8(text).toArray()
+                    : Base64.getDecoder().decode((String) field(sum, "prefix_base64"));
             lines.add(line(new String(prefix, ISO_8859_1), sum));
         }
-        lines.add(line("rest", json.getJsonObject("rest")));
-        lines.add(line("total", json.getJsonObject("total")));
+        lines.add(line("rest", field(json, "rest")));
+        lines.add(line("total", field(json, "total")));
         return lines;
     }
 
-    private static Line line(String name, JsonObject sum) {
-        return new Line(name, sum.getLong("keys"), sum.getLong("bytes"));
+    private static Line line(String name, Object sum) {
+        return new Line(name, number(sum, "keys"), number(sum, "bytes"));
     }
 
     @Test
@@ -156,11 +165,10 @@ class DuTest {
                 Program du = new InProcessCtl(endpoint, this::writeAndRecord).run(line, "");
 
                 assertThat(du.exitCode()).as("%s: %s", where, du.err()).isZero();
-                JsonObject json = new JsonObject(du.out());
-                assertThat(json.getLong("revision")).as(where).isLessThan(revision);
-                assertThat(printedSums(json))
-                        .as(where)
-                        .isEqualTo(plainSums(states.get(json.getLong("revision")), prefix, depth, limit));
+                Object json = new Load(LoadSettings.builder().build()).loadFromString(du.out());
+                Map<String, Integer> state = requireNonNull(states.get(number(json, "revision")), where);
+                assertThat(number(json, "revision")).as(where).isLessThan(revision);
+                assertThat(printedSums(json)).as(where).isEqualTo(plainSums(state, prefix, depth, limit));
             }
         }
     }
