@@ -199,14 +199,16 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
                 "client", tls == null ? List.of() : List.of(tls.server()),
                 "member", memberTls == null ? List.of() : List.of(memberTls));
         AutoCloseable monitor = tls == null && memberTls == null
-                ? () -> {}
+                ? null
                 : EndpointFlags.tlsProvider().monitor(uses, metrics, new WallClock(), failure);
         GrpcProxy proxy = GrpcProxy.start(settings, metrics, failure);
         LOG.atInfo().addKeyValue("address", flags.listenAddress()).log("started gRPC proxy");
-        return () -> {
-            monitor.close();
-            proxy.close();
-        };
+        return monitor == null
+                ? proxy
+                : () -> {
+                    monitor.close();
+                    proxy.close();
+                };
     }
 
     /** Checks the settings that exclude each other. Returns the TLS versions and cipher suites for clients. */
