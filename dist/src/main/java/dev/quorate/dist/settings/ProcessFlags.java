@@ -101,7 +101,7 @@ public record ProcessFlags(
         }
         refuseIf(
                 rate < 0 || rate > CallTracer.MILLION, "--distributed-tracing-sampling-rate must be from 0 to 1000000");
-        Matcher parts = Pattern.compile("(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})")
+        Matcher parts = Pattern.compile("(?:dns:///|http://)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})/?")
                 .matcher(address);
         int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
         refuseIf(

@@ -365,7 +365,13 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"otel_collector:1,otel_collector", "[::1]:1,::1", ":1,localhost"})
+    @CsvSource({
+        "otel_collector:1,otel_collector",
+        "[::1]:1,::1",
+        ":1,localhost",
+        "dns:///otel:1,otel",
+        "http://otel:1/,otel"
+    })
     void configuresTracing(String address, String host) {
         Settings settings = of(
                 Map.of("enable-distributed-tracing", "true", "distributed-tracing-sampling-rate", "1000000"),
@@ -377,7 +383,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "address,''", "address,collector", "address,http://collector:4317", "address,collector:0",
+        "address,''", "address,collector", "address,https://collector:4317", "address,collector:0",
                 "address,collector:65536",
         "address,::1:4317", "address,a b:4317", "sampling-rate,-1", "sampling-rate,1000001", "sampling-rate,4294967296"
     })
