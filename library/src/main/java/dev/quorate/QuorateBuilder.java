@@ -77,7 +77,10 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /** Trusts the authorities in a PEM or DER file, in place of those of the platform. */
+    /**
+     * Trusts the authorities in a PEM or DER file, in place of those of the platform. Each new connection reads the
+     * file again; a damaged one keeps the previous authorities.
+     */
     public QuorateBuilder trust(Path authorities) {
         authoritiesFile = Arguments.present(authorities, "file");
         trust = null;

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.TrustManager;
 import org.apiguardian.api.API;
 
 /** Creates the client of a list of endpoints. */
@@ -38,15 +37,15 @@ public final class RemoteProvider implements StoreProvider {
         }
         GrpcSettings usual = GrpcSettings.DEFAULTS;
         ClientKeys keys = new ClientKeys(options.tls());
-        List<TrustManager> trust = tls ? List.of(ServerTrust.of(options.tls())) : List.of();
+        System.Logger log = System.getLogger(RemoteServices.class.getName());
+        Supplier<ServerTrust> trust = tls ? ServerTrust.of(options.tls(), log) : null;
         Supplier<GrpcSettings> grpc = () -> new GrpcSettings(
                 keys.read(),
-                trust,
+                trust == null ? List.of() : List.of(trust.get()),
                 usual.connectTimeout(),
                 usual.pings(),
                 Integer.MAX_VALUE, // the server decides, as an embedded one does
                 usual.receiveBytesMax());
-        System.Logger log = System.getLogger(RemoteServices.class.getName());
         RemoteSettings settings = RemoteSettings.defaults()
                 .withTimeLimit(options.timeLimit())
                 .withCredentials(new RemoteSettings.Credentials(options.user(), "", "", () -> password(options)))

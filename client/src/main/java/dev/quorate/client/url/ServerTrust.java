@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client.url;
 
+import dev.quorate.api.security.AuthorityFile;
 import dev.quorate.api.security.CertificateHosts;
 import dev.quorate.spi.StoreOptions;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -30,25 +34,41 @@ final class ServerTrust extends X509ExtendedTrustManager {
         this.authorities = authorities;
     }
 
-    static ServerTrust of(StoreOptions.Tls options) {
+    /** Returns the source of the trust for each connection, which follows the file of authorities. */
+    static Supplier<ServerTrust> of(StoreOptions.Tls options, System.Logger log) {
         X509TrustManager chosen = options.trust();
-        if (chosen != null) {
-            return new ServerTrust(chosen);
-        }
         Path file = options.authoritiesFile();
+        if (chosen != null || file == null) {
+            ServerTrust fixed = chosen == null ? trusting(null, null) : new ServerTrust(chosen);
+            return () -> fixed;
+        }
+        try {
+            AuthorityFile followed = new AuthorityFile(
+                    file.toString(),
+                    Files.isRegularFile(file),
+                    () -> Pem.withCertificates(file),
+                    warning -> log.log(System.Logger.Level.WARNING, warning),
+                    note -> log.log(System.Logger.Level.INFO, note));
+            return () -> trusting(followed.read(), file);
+        } catch (IOException e) {
+            throw Pem.unusable("the trusted authorities", file, e);
+        }
+    }
+
+    private static ServerTrust trusting(@Nullable List<X509Certificate> trusted, @Nullable Path file) {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(file == null ? null : storeOf(file));
+            factory.init(trusted == null ? null : storeOf(trusted));
             return new ServerTrust((X509TrustManager) factory.getTrustManagers()[0]);
         } catch (IOException | GeneralSecurityException e) {
             throw Pem.unusable("the trusted authorities", file, e);
         }
     }
 
-    private static KeyStore storeOf(Path file) throws IOException, GeneralSecurityException {
+    private static KeyStore storeOf(List<X509Certificate> trusted) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        for (Certificate each : Pem.certificates(file)) {
+        for (Certificate each : trusted) {
             store.setCertificateEntry("authority" + store.size(), each);
         }
         return store;

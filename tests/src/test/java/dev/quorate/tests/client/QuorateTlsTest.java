@@ -21,12 +21,14 @@ import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.io.Reader;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -137,6 +139,32 @@ class QuorateTlsTest {
 
             Files.copy(renewed.key(), own.key(), StandardCopyOption.REPLACE_EXISTING);
             Conditions.await("a read", () -> catchThrowable(() -> store.get("key")) == null);
+        }
+    }
+
+    @Test
+    void readsItsAuthoritiesForEachConnectionAndKeepsThemWhileTheFileIsDamaged() throws IOException {
+        Path file = TestAuthority.create(folder, "former").write("trusted.pem");
+        String former = Files.readString(file);
+        String current = Files.readString(authorities);
+        try (EmbeddedMember member = serve(CertificateSpec.named("server").names("localhost"), Map.of());
+                Relay relay =
+                        new Relay(() -> URI.create(member.clientUrls().get(0)).getPort());
+                Quorate store = Quorate.builder("https://localhost:" + relay.port())
+                        .trust(file)
+                        .timeLimit(Duration.ofMillis(300))
+                        .open()) {
+            awaitRefusal(store, "certification path");
+            for (String content : List.of(former + current, former + current.substring(0, 100), "")) {
+                Files.writeString(file, content);
+                relay.closeConnections();
+                Conditions.await("a read", () -> catchThrowable(() -> store.get("key")) == null);
+            }
+            Files.writeString(file, former);
+            Conditions.await("a refusal", () -> {
+                relay.closeConnections();
+                return String.valueOf(catchThrowable(() -> store.get("key"))).contains("certification path");
+            });
         }
     }
 

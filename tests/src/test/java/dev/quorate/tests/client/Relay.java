@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Loopback port that forwards TCP connections to other ones, and can cut or silence them. Thread-safe. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Pattern SENDER = Pattern.compile("(?i)\r\nX-PeerURLs: (\\S+)\r\n");
 
@@ -43,7 +43,7 @@ final class Relay implements AutoCloseable {
     }
 
     /** Starts to listen. The argument chooses the port for each new connection. */
-    Relay(IntSupplier targets) throws IOException {
+    public Relay(IntSupplier targets) throws IOException {
         this.targets = targets;
         listener = new ServerSocket(0, 200, LOOPBACK);
         start(this::accept);
@@ -51,6 +51,15 @@ final class Relay implements AutoCloseable {
 
     String url() {
         return ServerCommand.url(listener.getLocalPort());
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    /** Closes the open connections, and forwards later ones. */
+    public synchronized void closeConnections() {
+        links().forEach(this::end);
     }
 
     /** Returns the open connections, the oldest first. */
