@@ -18,10 +18,14 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
@@ -29,7 +33,7 @@ import javax.net.ssl.SSLException;
  * TLS of a client port. Uses BoringSSL if its library, netty-tcnative, is on the class path, else the JDK. No session
  * is resumed, see {@link Tls}.
  *
- * @param contexts returns the context for the next connection
+ * @param contexts returns the context for the next connection; may read files
  * @param handshakes runs the tasks of handshakes, which may block
  * @param plaintextAllowed whether connections without TLS are accepted at the same address
  */
@@ -54,7 +58,11 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
      */
     static PortTls of(Tls tls, Executor handshakes, boolean plaintextAllowed) throws IOException {
         Supplier<SslContext> contexts = OpenSsl.isAvailable() ? boringSsl(tls) : jdk(tls);
-        SslContext unused = contexts.get(); // loads classes, which would delay the event loop of the first connection
+        try {
+            SslContext unused = contexts.get(); // also loads classes, which would delay the first connection
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
         return new PortTls(contexts, handshakes, plaintextAllowed);
     }
 
@@ -70,9 +78,28 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
                 false);
     }
 
-    static Supplier<SslContext> boringSsl(Tls tls) throws IOException {
+    /** A context of BoringSSL, which has a fixed list of the authorities that it names to clients. */
+    private record Shared(SslContext context, List<X509Certificate> issuers) {}
+
+    static Supplier<SslContext> boringSsl(Tls tls) {
+        AtomicReference<Shared> latest = new AtomicReference<>();
+        return () -> {
+            List<X509Certificate> issuers =
+                    tls.clientAuth() ? List.of(tls.server().trust().getAcceptedIssuers()) : List.of();
+            Shared shared = latest.get();
+            if (shared == null || !shared.issuers.equals(issuers)) {
+                shared = new Shared(newBoringSsl(tls), issuers);
+                latest.set(shared);
+            }
+            // Invalidates the session tickets of earlier connections.
+            ((OpenSslSessionContext) shared.context.sessionContext()).setTicketKeys(newTicketKey());
+            return shared.context;
+        };
+    }
+
+    private static SslContext newBoringSsl(Tls tls) {
         try {
-            SslContext shared = SslContextBuilder.forServer(tls.server().keys())
+            SslContext context = SslContextBuilder.forServer(tls.server().keys())
                     .sslProvider(SslProvider.OPENSSL)
                     .trustManager(tls.server().trust())
                     .clientAuth(clientAuth(tls))
@@ -80,14 +107,10 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
                     .ciphers(tls.protocols().cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(HTTP)
                     .build();
-            OpenSslSessionContext sessions = (OpenSslSessionContext) shared.sessionContext();
-            sessions.setSessionCacheEnabled(false);
-            return () -> {
-                sessions.setTicketKeys(newTicketKey()); // invalidates the session tickets of earlier connections
-                return shared;
-            };
+            ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+            return context;
         } catch (SSLException e) {
-            throw new IOException("cannot prepare TLS: " + e.getMessage(), e);
+            throw new UncheckedIOException(new IOException("cannot prepare TLS: " + e.getMessage(), e));
         }
     }
 
@@ -109,8 +132,7 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
     }
 
     /** Creates the handler of a connection. The address of the client is for {@code CertificateRules.clientAddress}. */
-    SslHandler newHandler(Channel connection) {
-        SslContext context = contexts.get();
+    SslHandler newHandler(Channel connection, SslContext context) {
         SslHandler handler = connection.remoteAddress() instanceof InetSocketAddress remote
                 ? context.newHandler(connection.alloc(), remote.getHostString(), remote.getPort(), handshakes)
                 : context.newHandler(connection.alloc(), handshakes);

@@ -23,12 +23,14 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -128,6 +130,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         private final @Nullable PortTls pendingTls; // null without TLS, and behind the TLS handler
         private final List<Object> events;
         private @Nullable Future<?> timeout;
+        private boolean preparesTls;
 
         FirstBytes(
                 GrpcHttp2ConnectionHandler http2,
@@ -191,7 +194,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             PortTls pending = pendingTls;
             if (pending != null && PortTls.isHandshake(in.getUnsignedByte(in.readerIndex()))) {
-                decrypt(context, pending);
+                prepareTls(context, pending);
                 return;
             }
             if (pending != null && !pending.plaintextAllowed()) {
@@ -221,11 +224,38 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             }
         }
 
+        /** Gets the context of TLS outside the event loop, since that may read files. Reads no bytes meanwhile. */
+        private void prepareTls(ChannelHandlerContext context, PortTls tls) {
+            if (preparesTls) {
+                return;
+            }
+            preparesTls = true;
+            context.channel().config().setAutoRead(false);
+            CompletableFuture.supplyAsync(tls.contexts(), tls.handshakes())
+                    .thenAcceptAsync(secure -> decrypt(context, tls, secure), context.executor())
+                    .whenComplete((done, failure) -> {
+                        if (failure != null && context.channel().isActive()) {
+                            guard.failed(context, failure);
+                        }
+                    });
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+            if (!preparesTls) { // the decoder would ask for more bytes
+                super.channelReadComplete(context);
+            }
+        }
+
         /** Adds a TLS handler, and behind it a new detector for the decrypted bytes. */
-        private void decrypt(ChannelHandlerContext context, PortTls tls) {
+        private void decrypt(ChannelHandlerContext context, PortTls tls, SslContext secure) {
+            if (!context.channel().isActive()) {
+                return;
+            }
             context.pipeline()
                     .addAfter(context.name(), null, new FirstBytes(http2, grpcHandler, null, events))
-                    .addAfter(context.name(), null, tls.newHandler(context.channel()));
+                    .addAfter(context.name(), null, tls.newHandler(context.channel(), secure));
+            context.channel().config().setAutoRead(true);
             context.pipeline().remove(this);
         }
 

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsProtocols;
@@ -12,13 +13,17 @@ import io.netty.handler.ssl.SslContext;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -54,6 +59,34 @@ class PortTlsTest {
     void boringSslResumesNoSession() throws Exception {
         assertThat(OpenSsl.isAvailable()).isTrue();
         connectTwice(PortTls.boringSsl(tls));
+    }
+
+    @Test
+    void jdkNamesTheCurrentAuthorities() throws Exception {
+        changeAuthorities(PortTls::jdk);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void boringSslNamesTheCurrentAuthorities() throws Exception {
+        changeAuthorities(PortTls::boringSsl);
+    }
+
+    /** The key manager of the client presents its certificate only to a server that names the issuer. */
+    private void changeAuthorities(Function<Tls, Supplier<SslContext>> library) throws Exception {
+        TrustManagerFactory platform = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        platform.init((KeyStore) null);
+        trust.issuers().add(((X509TrustManager) platform.getTrustManagers()[0]).getAcceptedIssuers()[0]);
+        X509Certificate own = tls.client().keys().getCertificateChain("own")[0];
+        Supplier<SslContext> contexts = library.apply(tls);
+        for (String version : TlsProtocols.DEFAULTS.versions()) {
+            assertThatExceptionOfType(SSLException.class)
+                    .isThrownBy(() -> connect(contexts, tls.client().newContext(), version));
+            trust.issuers().add(own);
+            connect(contexts, tls.client().newContext(), version);
+            trust.issuers().remove(own);
+        }
+        assertThat(trust.clients()).hasSize(2);
     }
 
     private void connectTwice(Supplier<SslContext> contexts) throws SSLException {

@@ -12,6 +12,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class HostRecorder extends X509ExtendedTrustManager {
     private final List<String> clients = new CopyOnWriteArrayList<>();
     private final List<String> threads = new CopyOnWriteArrayList<>();
+    private final List<X509Certificate> issuers = new CopyOnWriteArrayList<>();
+
+    /** Returns the authorities that a server names to its clients, which a test may change. */
+    public List<X509Certificate> issuers() {
+        return issuers;
+    }
 
     /** Returns the addresses of the clients, as the TLS engine reports them. */
     public List<String> clients() {
@@ -46,6 +52,6 @@ public final class HostRecorder extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[0];
+        return issuers.toArray(X509Certificate[]::new);
     }
 }
