@@ -247,6 +247,23 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void removesAGaugeFromEarlierAndLaterRegistries() {
+        MicrometerMetrics metrics = new MicrometerMetrics();
+        MeterRegistry earlier = new SimpleMeterRegistry();
+        MeterRegistry later = new SimpleMeterRegistry();
+        metrics.bindTo(earlier);
+        metrics.gauge("ends", "", () -> 1, "file", "a");
+        metrics.gauge("ends", "", () -> 2, "file", "b");
+        metrics.removeGauge("ends", "", "file", "a");
+        metrics.bindTo(later);
+        for (MeterRegistry registry : new MeterRegistry[] {earlier, later}) {
+            assertThat(registry.get("ends").gauges())
+                    .extracting(gauge -> gauge.value())
+                    .containsExactly(2.0);
+        }
+    }
+
+    @Test
     void keepsBucketsBelowOneSecond() {
         MicrometerMetrics metrics = new MicrometerMetrics();
         MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, new MockClock());

@@ -44,9 +44,10 @@ public final class AuthorityFile {
 
     /** Reads the file, and returns the authorities. The lock keeps an older reading from replacing a newer one. */
     public synchronized List<X509Certificate> read() {
+        boolean changed = true;
         try {
             byte[] next = source.read();
-            boolean changed = !Arrays.equals(next, content);
+            changed = !Arrays.equals(next, content);
             if (changed || !whole) {
                 trusted = PemFiles.wholeCertificates(file, next);
                 content = next;
@@ -60,10 +61,11 @@ public final class AuthorityFile {
             String warning = "cannot use the file of trusted authorities " + file + ": " + FailureText.of(e)
                     + "; replace it with a complete file. Until then, the " + trusted.size()
                     + " read before stay trusted";
-            if (!warning.equals(reported)) {
+            String state = warning + changed; // a file that was damaged at the start may be changed in vain
+            if (!state.equals(reported)) {
                 warnings.accept(warning);
             }
-            reported = warning;
+            reported = state;
         }
         return trusted;
     }

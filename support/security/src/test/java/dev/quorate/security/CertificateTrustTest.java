@@ -69,8 +69,7 @@ class CertificateTrustTest {
         handshake(tls.server().newContext(), tls.client().newContext(), clientAddress);
     }
 
-    private static void handshake(SSLContext serverContext, SSLContext clientContext, String clientAddress)
-            throws IOException {
+    static void handshake(SSLContext serverContext, SSLContext clientContext, String clientAddress) throws IOException {
         SSLEngine server = serverContext.createSSLEngine(clientAddress, 4711);
         server.setUseClientMode(false);
         server.setNeedClientAuth(true);

@@ -30,6 +30,19 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void removesAGaugeFromBothReceivers() {
+        PrometheusMetrics second = new PrometheusMetrics();
+        Metrics both = metrics.and(second);
+        both.gauge("ends", "Ends.", () -> 1, "file", "a");
+        both.gauge("ends", "Ends.", () -> 2, "file", "b");
+        both.removeGauge("ends", "Ends.", "file", "a");
+        for (PrometheusMetrics each : List.of(metrics, second)) {
+            assertThat(each.text().lines().filter(line -> line.startsWith("ends")))
+                    .containsExactly("ends{file=\"b\"} 2");
+        }
+    }
+
+    @Test
     void keepsRegisteredNames() {
         metrics.gauge("etcd_server_proposals_applied_total", "A gauge that looks like a counter.", () -> 4);
         metrics.counter("etcd_server_health_success", "A counter that looks like a gauge.")
