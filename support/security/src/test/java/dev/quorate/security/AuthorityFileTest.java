@@ -97,6 +97,7 @@ class AuthorityFileTest {
         String second = pems.get(2);
         for (String damaged : List.of(
                 pems.get(1).strip() + second,
+                "\u00ef\u00bb\u00bf" + pems.get(1) + second,
                 pems.get(1) + second.substring(100),
                 pems.get(1).substring(0, 100) + "\n" + second,
                 pems.get(1) + second.replace("MII", "M?I"),
@@ -107,17 +108,19 @@ class AuthorityFileTest {
             content = damaged;
             assertThat(names(file)).as(damaged).isEqualTo("a0");
         }
+        assertThat(log)
+                .hasSize(8)
+                .filteredOn(line -> line.contains("byte order mark"))
+                .hasSize(2);
     }
 
     @Test
     void readsFilesAsPeopleSaveThem() throws IOException {
-        String mark = "\u00ef\u00bb\u00bf";
         String both = pems.get(1) + pems.get(2);
         for (String saved : List.of(
                 both.replace("\n", "\r\n"),
                 both.strip(),
                 both.indent(4),
-                mark + pems.get(1) + mark + pems.get(2),
                 "subject=CN = a1\n---\n" + both + "---\n",
                 pems.get(0).replaceAll("(?m)^", "# ") + both,
                 both
