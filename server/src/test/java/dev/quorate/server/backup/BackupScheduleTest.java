@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -169,6 +170,33 @@ class BackupScheduleTest {
         assertThat(work.resolve("backups").resolve(files().get(0))).hasContent(ROWS + "good");
         assertThat(count("success")).isEqualTo(1);
         assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(ROWS.length() + 4);
+    }
+
+    @Test
+    void aBackupIsOverdueAfterAFailureOrAfterTwoIntervals() {
+        String metric = "quorate_backup_overdue";
+        leader = true;
+        pass(Duration.ZERO);
+        List<Double> whileWriting = new ArrayList<>();
+        duringWrite = () -> whileWriting.add(metrics.value(metric));
+        pass(INTERVAL);
+        assertThat(whileWriting).containsOnly(0.0);
+
+        whileWriting.clear();
+        create(); // a restart, which finds an old backup
+        pass(INTERVAL.multipliedBy(2).plusMinutes(2));
+        assertThat(whileWriting).containsOnly(1.0);
+        assertThat(metrics.value(metric)).isZero();
+
+        duringWrite = () -> {
+            throw new IllegalStateException("the store cannot be read");
+        };
+        pass(INTERVAL);
+        assertThat(metrics.value(metric)).isEqualTo(1);
+        leader = false;
+        pass(Duration.ZERO);
+        leader = true;
+        assertThat(metrics.value(metric)).as("before a new leader has looked").isZero();
     }
 
     @Test
