@@ -5,6 +5,7 @@ import dev.quorate.ctl.auth.AuthCommands;
 import dev.quorate.ctl.browse.BrowseCommands;
 import dev.quorate.ctl.cluster.ClusterCommands;
 import dev.quorate.ctl.cluster.SnapshotSave;
+import dev.quorate.ctl.doctor.DoctorCommand;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.kv.KvCommands;
 import dev.quorate.ctl.lease.LeaseCommands;
@@ -96,6 +97,7 @@ public final class Programs {
         add(root, "Concurrency commands", RecipeCommands.all());
         add(root, "Authentication commands", AuthCommands.all());
         if (own) {
+            add(root, "Cluster maintenance commands", List.of(DoctorCommand.create()));
             add(root, "Commands to look at keys and to copy them", BrowseCommands.all());
             add(
                     root,

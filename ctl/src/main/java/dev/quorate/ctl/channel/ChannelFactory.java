@@ -3,8 +3,17 @@ package dev.quorate.ctl.channel;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.client.channel.Channel;
+import dev.quorate.connect.HttpCaller;
 import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the channels of the command line.
@@ -41,8 +50,36 @@ public record ChannelFactory(
      */
     public Channel open(String endpoint) throws IOException {
         Endpoint parsed = Endpoint.parse(endpoint);
+        return new Http2Channel(this, parsed, tlsOf(parsed), Http2Channel.CALLS_PER_CONNECTION);
+    }
+
+    private @Nullable ClientTls tlsOf(Endpoint parsed) throws IOException {
         boolean secured = parsed.security() == Endpoint.Security.REQUIRED
                 || (parsed.security() == Endpoint.Security.IF_CONFIGURED && tls.isConfigured());
-        return new Http2Channel(this, parsed, secured ? ClientTls.load(tls) : null, Http2Channel.CALLS_PER_CONNECTION);
+        return secured ? ClientTls.load(tls) : null;
+    }
+
+    /**
+     * Reads a page over a connection like that of a channel, without a time limit.
+     *
+     * @param aborts receives a task that ends the wait
+     * @param chain receives the certificates of the server, if the connection has TLS
+     */
+    public HttpCaller.Response get(
+            String endpoint, String path, Consumer<Runnable> aborts, Consumer<List<X509Certificate>> chain)
+            throws IOException {
+        Endpoint parsed = Endpoint.parse(endpoint);
+        ClientTls secure = tlsOf(parsed);
+        try (Socket plain = parsed.dial(0)) {
+            aborts.accept(() -> HttpCaller.close(plain));
+            Socket socket = secure == null ? plain : secure.connect(plain, parsed, "http/1.1");
+            if (socket instanceof SSLSocket secured) {
+                chain.accept(Stream.of(secured.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList());
+            }
+            return HttpCaller.get(
+                    socket, URI.create("http://" + (parsed.port() == 0 ? "localhost" : parsed.authority()) + path));
+        }
     }
 }

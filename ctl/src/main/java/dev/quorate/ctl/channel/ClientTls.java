@@ -43,8 +43,8 @@ final class ClientTls {
     }
 
     /** Performs the handshake on a connected socket. */
-    SSLSocket connect(Socket socket, Endpoint endpoint) throws IOException {
+    SSLSocket connect(Socket socket, Endpoint endpoint, String protocol) throws IOException {
         String name = serverName.isEmpty() ? endpoint.serverName() : serverName;
-        return Sockets.secure(socket, context(), name, endpoint.port(), "h2");
+        return Sockets.secure(socket, context(), name, endpoint.port(), protocol);
     }
 }

@@ -129,7 +129,7 @@ final class Http2Connection {
                 }
                 socket = plain;
             }
-            Socket used = channel.tls == null ? plain : channel.tls.connect(plain, channel.endpoint);
+            Socket used = channel.tls == null ? plain : channel.tls.connect(plain, channel.endpoint, "h2");
             OutputStream out = used.getOutputStream();
             FrameReader reader = new FrameReader(new BufferedInputStream(used.getInputStream()));
             out.write(nextFrames().toByteArray());

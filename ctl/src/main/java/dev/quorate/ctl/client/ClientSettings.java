@@ -21,4 +21,9 @@ public record ClientSettings(
     public ClientSettings withEndpoint(String endpoint) {
         return new ClientSettings(List.of(endpoint), channels, credentials, dialTimeoutNanos);
     }
+
+    /** Returns a copy that sends a token, unless that is empty, and never logs in. */
+    public ClientSettings withToken(String token) {
+        return new ClientSettings(endpoints, channels, new Credentials("", "", token), dialTimeoutNanos);
+    }
 }

@@ -115,7 +115,7 @@ class ClientTlsTest {
             plain.setSoTimeout(TIMEOUT_MILLIS);
             Endpoint endpoint = Endpoint.parse("https://" + host + ":" + listener.getLocalPort());
             return ClientTls.load(settings)
-                    .connect(plain, endpoint)
+                    .connect(plain, endpoint, "h2")
                     .getSession()
                     .getPeerPrincipal()
                     .getName();
@@ -206,7 +206,10 @@ class ClientTlsTest {
         try (Socket plain = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             plain.setSoTimeout(TIMEOUT_MILLIS);
             Endpoint endpoint = Endpoint.parse("https://localhost:" + listener.getLocalPort());
-            return tls.connect(plain, endpoint).getSession().getLocalPrincipal().getName();
+            return tls.connect(plain, endpoint, "h2")
+                    .getSession()
+                    .getLocalPrincipal()
+                    .getName();
         }
     }
 }

@@ -139,6 +139,14 @@ public final class HttpCaller implements AutoCloseable {
         return result.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /** Sends a {@code GET} on a connection of the caller, without a time limit. Follows no redirect. */
+    public static Response get(Socket socket, URI url) throws IOException {
+        InputStream in = new BufferedInputStream(socket.getInputStream());
+        write(new Connection(Origin.of(url), false, socket, socket, in), Request.get(url, 0));
+        ResponseStream response = new ResponseStream(in);
+        return whole(response.status, response.headers, response);
+    }
+
     private static Response whole(int status, Map<String, String> headers, InputStream body) throws IOException {
         byte[] bytes = body.readNBytes(FETCHED_BYTES_MAX + 1);
         if (bytes.length > FETCHED_BYTES_MAX) {
@@ -304,7 +312,7 @@ public final class HttpCaller implements AutoCloseable {
         close(connection == null ? null : connection.plain);
     }
 
-    private static void close(@Nullable Socket socket) {
+    public static void close(@Nullable Socket socket) {
         try {
             if (socket != null) {
                 socket.close();

@@ -40,7 +40,7 @@ import java.util.concurrent.ExecutorService;
  * code and of {@link java.io.RandomAccessFile}, by which the engines write their files, but it sees the syncs of the
  * engine bbolt between them.
  */
-final class ObservedFiles extends FileSystemProvider {
+public final class ObservedFiles extends FileSystemProvider {
     private static final FileSystem REAL = FileSystems.getDefault();
     private static final FileSystemProvider DISK = REAL.provider();
 
@@ -48,7 +48,7 @@ final class ObservedFiles extends FileSystemProvider {
     private final FileSystem files = new Paths();
 
     /** Called before an operation, which fails if the observer throws. */
-    interface Observer {
+    public interface Observer {
         /**
          * Called with the name of the operation.
          *
@@ -63,7 +63,7 @@ final class ObservedFiles extends FileSystemProvider {
     }
 
     /** Returns a path whose changes are observed, like those of all paths that are derived from it. */
-    static Path of(Path path, Observer observer) {
+    public static Path of(Path path, Observer observer) {
         return new ObservedFiles(observer).wrap(path);
     }
 

@@ -5,6 +5,7 @@ import { h, repeat, size } from "./dom.js";
 import { readMetrics, select, traffic } from "./metrics.js";
 import { failure, hex, note, number, section, table, update } from "./parts.js";
 import { plot } from "./plot.js";
+import { LIMITS, problems } from "./problems.js";
 
 /** @typedef {import('./metrics.js').Metrics} Metrics */
 /** @typedef {{ID: string, name?: string, peerURLs?: string[], clientURLs?: string[], isLearner?: boolean}} Member */
@@ -15,12 +16,6 @@ import { plot } from "./plot.js";
  */
 
 const INTERVAL_MILLIS = 2000;
-
-/** @type {Record<string, string>} */
-const ALARMS = {
-  NOSPACE: "The quota is exceeded, and the cluster refuses to store more. Compact, defragment, then disarm the alarm.",
-  CORRUPT: "The data of this member differs from that of the others. Replace the member, then disarm the alarm.",
-};
 
 /** @param {Member[]} members @param {string} id hexadecimal */
 const nameOf = (members, id) => members.find((member) => hex(member.ID) === id)?.name || id;
@@ -38,14 +33,14 @@ function card(title, value, ...details) {
 function keyMemory(metrics) {
   const [used, limit] = ["used", "limit"].map((name) => select(metrics, `quorate_memory_${name}_bytes`, { share: "keys" })[0]?.value);
   if (!limit) return [];
-  const limits = { "aria-label": "Share of the memory", max: `${limit}`, high: `${0.7 * limit}`, value: `${used}` };
+  const limits = { "aria-label": "Share of the memory", max: `${limit}`, high: `${LIMITS.MEMORY_SHARE * limit}`, value: `${used}` };
   return [card("Memory of keys", `${size(used)} of ${size(limit)}`, h("meter", limits), "key index and leases")];
 }
 
 /** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics */
 function summary(status, members, metrics) {
   const [used, quota] = [Number(status.dbSize ?? 0), Number(status.dbSizeQuota ?? 0)];
-  const limits = { "aria-label": "Share of the quota", max: `${quota}`, high: `${0.8 * quota}`, value: `${used}` };
+  const limits = { "aria-label": "Share of the quota", max: `${quota}`, high: `${LIMITS.QUOTA_SHARE * quota}`, value: `${used}` };
   const unapplied = BigInt(status.raftIndex ?? 0) - BigInt(status.raftAppliedIndex ?? 0);
   const [keys] = select(metrics, "etcd_debugging_mvcc_keys_total");
   return [
@@ -85,18 +80,18 @@ function memberTable(status, members, metrics) {
   ];
 }
 
-/** @param {Metrics} metrics @param {Member[]} members */
-function alarmTable(metrics, members) {
-  const rows = select(metrics, "etcd_debugging_server_alarms").filter((alarm) => alarm.value > 0).map(({ labels }) =>
-    [h("strong", { class: "bad" }, labels.alarm_type), nameOf(members, labels.server_id), ALARMS[labels.alarm_type] ?? ""]);
-  return rows.length ? table(["Alarm", "Member", "Meaning"], rows) : h("p", { class: "good" }, "No alarms.");
+/** @param {Status} status @param {Member[]} members @param {Metrics} metrics */
+function problemList(status, members, metrics) {
+  const names = new Map(members.map((member) => [hex(member.ID), member.name || hex(member.ID)]));
+  const found = [...new Set(problems(metrics, status.errors ?? [], names))].map((text) => h("p", { class: "problem", role: "alert" }, text));
+  return found.length ? found : [h("p", { class: "good" }, "This member sees no problem.")];
 }
 
 /** @param {HTMLElement} root @param {AbortSignal} signal */
 export function show(root, signal) {
-  const [source, problems, alarms, list] = [note("Loading…"), h("div", {}), h("div", { "aria-live": "polite" }), h("div", {})];
+  const [source, failures, found, list] = [note("Loading…"), h("div", {}), h("div", {}), h("div", {})];
   const [cards, plots] = [h("div", { class: "cards" }), h("div", { class: "plots" })];
-  root.append(h("h1", {}, "Cluster"), source, problems, cards, section("Alarms", alarms), section("Members", list),
+  root.append(h("h1", {}, "Cluster"), source, failures, section("Problems", found), cards, section("Members", list),
     h("h2", {}, "Requests to this member"), plots, note("Reads of keys, and writes to the log, from their arrival until the "
       + "result is known. The percentile is rounded up to a power of two, at least 1 ms and at most 8 s."));
   const addRates = plot(plots, "Requests per second", ["Reads", "Writes", "Failed"], signal);
@@ -115,18 +110,15 @@ export function show(root, signal) {
     const metrics = await readMetrics(signal).catch(report("read the metrics of this member"));
     if (signal.aborted) return;
 
-    // Figures that could not be read are removed: an old leader or "No alarms" would mislead.
+    // Figures that could not be read are removed: an old leader or "no problem" would mislead.
     const [status, { members }] = state ?? [undefined, { members: [] }];
-    if (status && !status.leader) alerts.push(failure("serve writes", "This member knows no leader: an election needs a majority of the voters."));
-    const full = status?.errors?.find((error) => error.includes("share of the memory"));
-    if (full) alerts.push(failure("store all new keys", `On this member, ${full}.`));
     source.textContent = status
       ? `Cluster ${hex(status.header.cluster_id)}, as seen by ${nameOf(members, hex(status.header.member_id))} (etcd API ${status.version}).`
       : "";
-    update(problems, ...alerts);
+    update(failures, ...alerts);
     update(cards, ...(status ? summary(status, members, metrics) : []));
     update(list, ...(status ? memberTable(status, members, metrics) : [note("Unknown.")]));
-    update(alarms, metrics ? alarmTable(metrics, members) : note("Unknown."));
+    update(found, ...(status && metrics ? problemList(status, members, metrics) : [note("Unknown.")]));
     const { rates, latencies } = previous && metrics ? traffic(previous, metrics) : { rates: [null, null, null], latencies: [null, null] };
     addRates(Date.now() / 1000, rates);
     addLatencies(Date.now() / 1000, latencies);

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.doctor;
+
+import dev.quorate.ctl.doctor.Findings.Finding;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Output;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.print.Display;
+import dev.quorate.ctl.print.Json;
+import dev.quorate.ctl.session.Session;
+import dev.quorate.ctl.text.Quoted;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apiguardian.api.API;
+
+/** {@code doctor}: the problems of a cluster, each with its remedy. */
+@API(status = API.Status.INTERNAL)
+public final class DoctorCommand {
+    private DoctorCommand() {}
+
+    public static Command create() {
+        return new Command("doctor", "Checks the cluster, and prints each problem with its remedy")
+                .description("""
+                    Checks all members of the cluster, and prints each problem with its remedy. Changes nothing.
+                    The exit code is 1 if there is a problem. Checks that could not be made are named, and do not count.
+                    --command-timeout limits the whole command. The formats are simple and json.\
+                    """)
+                .runs(DoctorCommand::run);
+    }
+
+    private static void run(Arguments arguments, Console console) throws IOException {
+        Session session = Session.of(arguments, console);
+        boolean json = session.display().format() == Display.Format.JSON;
+        if (!json && session.display().format() != Display.Format.SIMPLE) {
+            throw new ExitException(ExitException.BAD_FEATURE, "doctor has only the output formats simple and json");
+        }
+        Findings findings = new Examination(session, console).run();
+        if (json) {
+            Json out = new Json(console.out()).open("{");
+            json(out.name("problems"), "problem", findings.problems);
+            json(out.name("unchecked"), "reason", findings.unchecked);
+            out.close("}").endLine();
+        } else {
+            lines(console.out(), "problem", findings.problems);
+            lines(console.out(), "not checked", findings.unchecked);
+            console.out().print(findings.problems.isEmpty() ? "No problem found.\n" : "");
+        }
+        if (!findings.problems.isEmpty()) {
+            throw new ExitException(ExitException.FAILED, "");
+        }
+    }
+
+    private static void json(Json out, String field, Map<Finding, Set<String>> findings) {
+        out.open("[");
+        findings.forEach((finding, members) -> {
+            out.open("{").text("check", name(finding)).texts("members", List.copyOf(members));
+            out.text(field, finding.text()).text("remedy", finding.remedy()).close("}");
+        });
+        out.close("]");
+    }
+
+    /** Escapes control characters, so that a name cannot end its line or address the terminal. */
+    private static void lines(Output out, String kind, Map<Finding, Set<String>> findings) {
+        findings.forEach((finding, members) -> {
+            String text = finding.text() + (finding.remedy().isEmpty() ? "" : ". Remedy: " + finding.remedy());
+            String line = Quoted.of(kind + " [" + name(finding) + "] " + String.join(", ", members) + ": " + text);
+            out.println(line.substring(1, line.length() - 1).replace("\\\"", "\""));
+        });
+    }
+
+    private static String name(Finding finding) {
+        return finding.check().name().toLowerCase(Locale.ROOT);
+    }
+}

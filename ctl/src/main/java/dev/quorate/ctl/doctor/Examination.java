@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.doctor;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.model.AuthenticateResponse;
+import dev.quorate.api.model.HashKvResponse;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.model.MemberListResponse;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.security.PemFiles;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.client.RemoteServices;
+import dev.quorate.client.RemoteSettings.Credentials;
+import dev.quorate.ctl.client.Client;
+import dev.quorate.ctl.client.ClientSettings;
+import dev.quorate.ctl.doctor.Source.Expiry;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.Deadline;
+import dev.quorate.ctl.session.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Asks the endpoints, and the members that they name, all at once. The calls have no time limits: at the deadline,
+ * those without an answer count as late. Only a login passes through the log, so alarms come from the status.
+ */
+final class Examination {
+    private final ClientSettings settings;
+    private final Console console;
+    private final Deadline deadline;
+    private final List<X509Certificate> authorities;
+    private final CompletableFuture<String> login;
+    private final CompletableFuture<ResponseHeader> first = new CompletableFuture<>();
+    private final CompletableFuture<Long> committed = new CompletableFuture<>();
+    private final Map<Long, CompletableFuture<HashKvResponse>> hashes = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<Source>> probes = new LinkedHashMap<>(); // guarded by this
+    private final Queue<CompletableFuture<?>> discoveries = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<?>> questions = new ConcurrentLinkedQueue<>();
+
+    /** One login serves all members, also learners, which offer none. It leaves half of the time to the questions. */
+    Examination(Session session, Console console) throws IOException {
+        this.console = console;
+        settings = session.settings();
+        deadline = session.commandDeadline();
+        Credentials user = settings.credentials();
+        RemoteServices all = session.client(settings.withToken("")).services().failingWithoutLeader();
+        Auth auth = all.withTimeLimit(Duration.ofNanos(deadline.remainingNanos() / 2))
+                .auth();
+        login = user.password().isEmpty()
+                ? CompletableFuture.completedFuture(user.token())
+                : auth.authenticate(user.user(), user.password()).thenApply(AuthenticateResponse::token);
+        authorities = certificates(settings.channels().tls().authorities());
+    }
+
+    Findings run() throws IOException {
+        List<Expiry> own = expiries(certificates(settings.channels().tls().cert()));
+        ask(settings.endpoints(), true);
+        await(discoveries);
+        committed.completeExceptionally(new IOException("no leader has answered"));
+        await(questions);
+        synchronized (this) {
+            List<Source> sources = probes.values().stream().map(Supplier::get).toList();
+            return Diagnosis.of(sources, own, console.timer().wallMillis() / 1000);
+        }
+    }
+
+    private void await(Queue<CompletableFuture<?>> pending) {
+        for (var next = pending.poll(); next != null; next = pending.poll()) {
+            CompletableFuture<Boolean> ended = next.handle((value, failure) -> true);
+            Client.await(ended.completeOnTimeout(false, deadline.remainingNanos(), TimeUnit.NANOSECONDS));
+        }
+    }
+
+    private synchronized void ask(List<String> addresses, boolean given) {
+        addresses.forEach(address -> probes.computeIfAbsent(Source.plain(address), plain -> ask(address, given)));
+    }
+
+    /** Returns what gives the answers that have arrived so far. */
+    private Supplier<Source> ask(String address, boolean given) {
+        var remote = login.exceptionally(failure -> "").thenCompose(token -> onThread(() -> connect(address, token)));
+        var status = remote.thenCompose(services -> services.maintenance().status())
+                .exceptionallyCompose(failure -> login.thenCompose(token -> CompletableFuture.failedFuture(failure)));
+        var cluster = status.thenApply(answer -> admit(answer, remote.join()).cluster());
+        var members = cluster.thenCompose(service -> service.memberList(false))
+                .thenApplyAsync(this::follow, Examination::start);
+        var read = members.thenCompose(
+                list -> cluster.join().memberList(status.join().leader() != 0));
+        // After a linearizable read, the member has the revision of the first status. One without peers needs no scan.
+        var hash = read.thenCompose(list -> list.members().size() == 1
+                ? CompletableFuture.completedFuture(null)
+                : hash(list.header().memberId(), remote.join()));
+        var later = cluster.thenCompose(service -> committed)
+                .thenCompose(index -> remote.join().maintenance().status());
+        var lag = later.thenApply(answer -> committed.join() - answer.raftAppliedIndex());
+        Map<String, List<Expiry>> chains = new ConcurrentHashMap<>();
+        var page = onThread(() -> Samples.parse(get(address, "/metrics", chains)));
+        var stall = onThread(() -> get(address, "/livez", chains).strip().replaceFirst("^ok$", ""));
+        discoveries.add(members);
+        questions.addAll(List.of(hash, lag, page, stall));
+        return () -> {
+            Map<Check, String> gaps = new EnumMap<>(Check.class);
+            StatusResponse known =
+                    answer(status, gaps, Check.VERSIONS, Check.ALARMS).orElse(null);
+            String silence = !failure(remote).isEmpty()
+                    ? failure(remote)
+                    : Source.LATE.equals(gaps.get(Check.VERSIONS)) ? Source.LATE : "";
+            answer(read, gaps, Check.QUORUM);
+            var own = page.thenCompose(samples ->
+                    known == null || samples.memberId() == known.header().memberId()
+                            ? page
+                            : CompletableFuture.failedFuture(new IOException("/metrics is that of another server")));
+            return new Source(
+                    address,
+                    given,
+                    silence,
+                    known,
+                    answer(members, gaps, Check.MEMBERS).orElse(List.of()),
+                    answer(hash, gaps, Check.HASHES).orElse(null),
+                    answer(lag, gaps, Check.LAG).orElse(0L),
+                    answer(own, gaps, Check.MEMORY, Check.HISTORY, Check.DISK, Check.BACKUP)
+                            .orElse(Samples.parse("")),
+                    answer(stall, gaps, Check.STALL).orElse(""),
+                    chains.getOrDefault(address, List.of()),
+                    gaps);
+        };
+    }
+
+    private RemoteServices connect(String address, String token) throws IOException {
+        Client client = Client.create(settings.withEndpoint(address).withToken(token), warning -> {});
+        console.resources().add(client::close);
+        Client.await(client.services().channel()); // fails at once, where a call would be repeated
+        return client.services();
+    }
+
+    private RemoteServices admit(StatusResponse status, RemoteServices services) {
+        first.complete(status.header());
+        if (status.header().clusterId() != first.join().clusterId()) {
+            throw new IllegalStateException(Source.FOREIGN);
+        } else if (status.leader() == status.header().memberId()) {
+            committed.complete(status.raftIndex());
+        }
+        return services;
+    }
+
+    private List<Member> follow(MemberListResponse list) {
+        list.members().forEach(member -> ask(member.clientUrls(), false));
+        return list.members();
+    }
+
+    private CompletableFuture<HashKvResponse> hash(long id, RemoteServices services) {
+        return hashes.computeIfAbsent(
+                id, once -> services.maintenance().hashKv(first.join().revision()));
+    }
+
+    private String get(String address, String path, Map<String, List<Expiry>> chains) throws IOException {
+        var page = settings.channels()
+                .get(address, path, console.resources()::add, chain -> chains.put(address, expiries(chain)));
+        if (page.status() != 200 && !page.body().contains("[-]")) { // the mark of a failed health check
+            throw new IOException(path + " has the status " + page.status());
+        }
+        return page.body();
+    }
+
+    /** Adds the authority of a chain. Its file may have others, and older copies of it, which are of no concern. */
+    private List<Expiry> expiries(List<X509Certificate> chain) {
+        var issuers =
+                chain.stream().map(X509Certificate::getIssuerX500Principal).toList();
+        Optional<Expiry> authority = authorities.stream()
+                .filter(one -> issuers.contains(one.getSubjectX500Principal()))
+                .map(Expiry::of)
+                .max(Comparator.comparing(Expiry::notAfter));
+        return Stream.concat(chain.stream().map(Expiry::of), authority.stream()).toList();
+    }
+
+    private static List<X509Certificate> certificates(String file) throws IOException {
+        return file.isEmpty() ? List.of() : PemFiles.certificates(file, Files.readAllBytes(Path.of(file)));
+    }
+
+    private static void start(Runnable work) {
+        Thread thread = new Thread(work, "doctor");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static <T> CompletableFuture<T> onThread(Callable<T> work) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return work.call();
+                    } catch (Exception e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                Examination::start);
+    }
+
+    /** Returns the answer, or notes for each check why it is missing. */
+    private static <T> Optional<T> answer(CompletableFuture<T> question, Map<Check, String> gaps, Check... checks) {
+        String failure = failure(question);
+        Stream.of(checks).filter(check -> !failure.isEmpty()).forEach(check -> gaps.put(check, failure));
+        return failure.isEmpty() ? Optional.ofNullable(question.join()) : Optional.empty();
+    }
+
+    private static String failure(CompletableFuture<?> question) {
+        return question.handle((value, e) -> e == null ? "" : FailureText.of(EtcdException.causeOf(e)))
+                .getNow(Source.LATE);
+    }
+}

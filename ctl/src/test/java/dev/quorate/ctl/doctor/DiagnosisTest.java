@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.model.DowngradeInfo;
+import dev.quorate.api.model.HashKvResponse;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.StatusResponse;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Builds the answers of random clusters with known faults, and expects these faults and no others. */
+class DiagnosisTest {
+    private static final long NOW = 1_800_000_000;
+
+    private final long seed = Long.getLong("quorate.seed", 1);
+    private final Random random = new Random(seed);
+    private final Set<String> expected = new TreeSet<>();
+
+    @Test
+    void reportsExactlyTheFaults() {
+        Set<String> seen = new TreeSet<>();
+        for (int round = 0; round < 3000; round++) {
+            expected.clear();
+            Findings findings = Diagnosis.of(cluster(3 + random.nextInt(3)), List.of(), NOW);
+            List<String> found = new ArrayList<>();
+            findings.problems.forEach(
+                    (finding, names) -> names.forEach(name -> found.add(finding.check() + " " + name)));
+            assertThat(found)
+                    .as("round %d of -Dquorate.seed=%d", round, seed)
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            found.forEach(problem -> seen.add(problem.substring(0, problem.indexOf(' '))));
+        }
+        assertThat(seen).hasSize(Check.values().length - 2); // all but those of the endpoints
+    }
+
+    /** Returns 1 for a fault, which puts a figure just beyond its limit, and 0 for a figure at the limit. */
+    private int fault(Check check, long id) {
+        boolean faulty = random.nextInt(25) == 0;
+        if (faulty) {
+            expected.add(check + " m" + id);
+        }
+        return faulty ? 1 : 0;
+    }
+
+    /** Member 1 leads. The last one may be down, or unreachable only from here, or of another version or content. */
+    private List<Source> cluster(int size) {
+        List<Member> members = LongStream.rangeClosed(1, size)
+                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .toList();
+        boolean down = fault(Check.MEMBERS, size) == 1;
+        boolean hidden = down || random.nextInt(5) == 0;
+        boolean older = !hidden && fault(Check.VERSIONS, size) == 1;
+        boolean compacted = random.nextInt(4) == 0;
+        int hash = hidden ? 0 : compacted ? random.nextInt() : fault(Check.HASHES, size);
+        List<Source> sources = new ArrayList<>();
+        for (int id = 1; id <= size; id++) {
+            if (older) {
+                expected.add("VERSIONS m" + id);
+            }
+            String peers = "etcd_network_active_peers{Local=\"" + id + "\",Remote=\"" + size + "\"} " + (down ? 0 : 1);
+            if (id < size) {
+                sources.add(member(id, members, "3.7.1", hash(0, 5), peers));
+            } else if (hidden) {
+                sources.add(new Source(
+                        "h" + id + ":1",
+                        false,
+                        "refused",
+                        null,
+                        List.of(),
+                        null,
+                        0,
+                        Samples.parse(""),
+                        "",
+                        List.of(),
+                        Map.of()));
+            } else {
+                sources.add(member(id, members, older ? "3.6.0" : "3.7.1", hash(hash, compacted ? 6 : 5), ""));
+            }
+        }
+        sources.add(sources.get(random.nextInt(size - 1))); // a second address of a member
+        Collections.shuffle(sources, random);
+        return sources;
+    }
+
+    private static HashKvResponse hash(int hash, long compactRevision) {
+        return new HashKvResponse(ResponseHeader.ofRevision(9), hash, compactRevision, 9);
+    }
+
+    private Source member(int id, List<Member> members, String version, HashKvResponse hash, String peers) {
+        int disk = fault(Check.DISK, id);
+        long[][] syncs = {{1000, 500 + disk, 10}, {1000, 20, 10 + disk}, {4 + disk, 4 + disk, 4 + disk}
+        }; // all, slow, very slow
+        long[] sync = syncs[random.nextInt(syncs.length)];
+        int memory = fault(Check.MEMORY, id) == 1 ? 701 : random.nextBoolean() ? 700 : 500;
+        int history = fault(Check.HISTORY, id);
+        boolean small = history == 0 && memory == 500 && random.nextBoolean(); // so its history does no harm
+        String certificate = "{file=\"a\\\\b\",subject=\"CN=\\\"x\\\",use=\\\"y}\\n\",use=\"peer\"} ";
+        String page = String.join(
+                "\n",
+                "# HELP etcd_server_is_leader 1",
+                "etcd_server_id{server_id=\"" + id + "\"} 1",
+                "etcd_server_is_leader " + (id == 1 ? 1 : 0),
+                "quorate_follower_lag_entries{To=\"" + members.size() + "\"} " + (id == 1 ? "5000" : "NaN"),
+                "quorate_backup_overdue " + (id == 1 ? fault(Check.BACKUP, id) : 0),
+                "quorate_memory_used_bytes{share=\"requests\"} 1e+06",
+                "quorate_memory_used_bytes{share=\"keys\"} " + memory,
+                "quorate_memory_limit_bytes{share=\"keys\"} 1e+03",
+                "etcd_mvcc_db_total_size_in_use_in_bytes " + (small ? 500 : 501),
+                "etcd_debugging_mvcc_keys_total 100",
+                "etcd_debugging_mvcc_compact_revision 1000",
+                "etcd_debugging_mvcc_current_revision " + (small ? 9999 : 1200 + history),
+                "etcd_disk_wal_fsync_duration_seconds_count " + sync[0],
+                "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.128\"} " + (sync[0] - sync[1]),
+                "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.512\"} " + (sync[0] - sync[2]),
+                "quorate_certificate_expiry_timestamp_seconds" + certificate + "1.9E9",
+                "quorate_certificate_renew_by_timestamp_seconds" + certificate + (NOW - fault(Check.CERTIFICATES, id)),
+                peers);
+        List<String> errors = fault(Check.ALARMS, id) == 1 ? List.of("memberID:" + id + "  alarm:NOSPACE ") : List.of();
+        long leader = 1L - fault(Check.QUORUM, id);
+        StatusResponse status = new StatusResponse(
+                new ResponseHeader(7, id, 9, 2),
+                version,
+                800L + fault(Check.QUOTA, id),
+                0,
+                1000,
+                leader,
+                50,
+                2,
+                50,
+                errors,
+                false,
+                "",
+                new DowngradeInfo(false, ""));
+        return new Source(
+                "h" + id + ":1",
+                id == 1,
+                "",
+                status,
+                members,
+                hash,
+                5000L + fault(Check.LAG, id),
+                Samples.parse(page),
+                "x".repeat(fault(Check.STALL, id)),
+                List.of(),
+                Map.of());
+    }
+
+    @Test
+    void parsesDamagedAndLargePagesWithoutAFailure() {
+        String line = "etcd_server_id{a=\"\\\"\\\\\",server_id=\"ffffffffffffffff\"} 1.5e+3\n";
+        assertThat(Samples.parse(line).memberId()).isEqualTo(-1);
+        assertThat(Samples.parse(line).value("etcd_server_id", "\"\\")).isEqualTo(1500);
+        for (int round = 0; round < 5000; round++) {
+            char[] page = line.toCharArray();
+            page[random.nextInt(page.length)] = line.charAt(random.nextInt(line.length()));
+            Samples samples = Samples.parse(new String(page));
+            assertThat(samples.memberId() == 0 || samples.all().size() == 1).isTrue();
+        }
+        for (String part : List.of("\\\"", "a\\n", ",a=\"", "} 1", "x")) {
+            String page = "etcd_a{a=\"" + part.repeat((4 << 20) / part.length()) + "\"} 1";
+            assertThat(Samples.parse(page).value("etcd_a")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void theConsoleHasTheSameLimits() throws IOException, IllegalAccessException {
+        String script = Files.readString(
+                Path.of("../transport-vertx-http/src/main/resources/dev/quorate/transport/http/console/problems.js"));
+        Map<String, Double> console = new TreeMap<>();
+        for (Matcher limit = Pattern.compile("([A-Z_]+): ([\\d.]+),").matcher(script); limit.find(); ) {
+            console.put(limit.group(1), Double.valueOf(limit.group(2)));
+        }
+        Map<String, Double> own = new TreeMap<>();
+        for (Field field : MemberChecks.class.getDeclaredFields()) {
+            if (field.getType() == double.class) {
+                own.put(field.getName(), field.getDouble(null));
+            }
+        }
+        assertThat(console).isNotEmpty().isEqualTo(own);
+    }
+}

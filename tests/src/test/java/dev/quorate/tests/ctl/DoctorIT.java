@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.ServerCommand;
+import dev.quorate.tests.harness.ServerProcess;
+import dev.quorate.tests.harness.TestPrograms;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code doctor} against processes of Quorate and of real etcd. */
+@Timeout(300)
+class DoctorIT {
+    @TempDir
+    Path work;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changesNothingAndReportsOnTheOthersWhileAMemberIsSuspended(boolean etcd) throws Exception {
+        Path program = etcd ? TestPrograms.etcdProgramOrSkip("etcd") : TestPrograms.quorate();
+        try (ClusterProcess cluster =
+                ClusterProcess.onLoopback(work, List.of(program, program, program), "--unsafe-no-fsync")) {
+            Member first = cluster.member(0);
+            cluster.makeLeader(first);
+            ClusterProcess.retryUntilSuccess(() -> first.etcdctl("put", "a", "b"));
+            Doctor doctor = Doctor.at(first.endpoint());
+            assertThat(doctor.settlesOn())
+                    .doesNotContain("[hashes]", "[lag]", "[quorum]", "[disk]", "[stall]", "[members]");
+
+            String before = position(first);
+            Doctor.assertHas(doctor.run(60));
+            assertThat(position(first))
+                    .contains("\"Revision\" : 2", "RaftIndex")
+                    .isEqualTo(before);
+
+            cluster.member(2).process().signal("STOP");
+            Doctor past = Doctor.at(cluster.member(2).endpoint() + "," + first.endpoint());
+            Conditions.retry(
+                    "a full report on the others",
+                    () -> past.finds("[members] infra2: .*no answer within --command-timeout"),
+                    out -> out.contains("not checked [backup] infra0, infra1: it reports no")
+                            && !out.contains("[hashes]"));
+        }
+    }
+
+    private static String position(Member member) throws IOException, InterruptedException {
+        String status = member.etcdctl("endpoint", "status", "-w", "fields").out();
+        return status.lines()
+                .filter(line -> line.matches("\"(Revision|RaftIndex)\".*"))
+                .toList()
+                .toString();
+    }
+
+    @Test
+    void findsDifferentVersionsAndAnAlarmOfEtcd() throws Exception {
+        List<Path> programs = List.of(TestPrograms.etcdOrSkip("3.6"), TestPrograms.etcdOrSkip("3.5"));
+        try (ClusterProcess cluster =
+                ClusterProcess.onLoopback(work, programs, "--unsafe-no-fsync", "--quota-backend-bytes=1000")) {
+            cluster.member(1).etcdctl("put", "a", "b");
+            Conditions.retry(
+                    "the alarm",
+                    () -> Doctor.at(cluster.member(0).endpoint()).run(60).out(),
+                    out -> out.matches("(?s).*problem \\[alarms] [^:]*infra1: the alarm NOSPACE.*")
+                            && out.matches("(?s).*problem \\[quota] [^:]*infra1: the store takes.*")
+                            && out.contains("problem [versions] infra0, infra1: the versions differ: {infra0=3.6."));
+        }
+    }
+
+    @Test
+    void findsTheCertificatesOfEtcdInTheHandshake() throws Exception {
+        TestAuthority authority =
+                TestAuthority.create(work, DoctorTest.certificate("ca", 20).purposes());
+        TestCertificate certificate = authority.issue("server", DoctorTest.certificate("server", 10));
+        int port = FreePort.next();
+        String url = "https://127.0.0.1:" + port;
+        ServerCommand command =
+                ServerCommand.of(TestPrograms.etcdProgramOrSkip("etcd"), work).clients(url, port);
+        try (ServerProcess server = command.flags(
+                        "--unsafe-no-fsync", "--cert-file=" + certificate.cert(), "--key-file=" + certificate.key())
+                .start()) {
+            Doctor.at(server.endpoint(), "--cacert=" + authority.write("ca.crt"))
+                    .finds(
+                            "[certificates] default: the certificate CN=server expires at",
+                            "[certificates] default: the certificate CN=ca expires at");
+        }
+    }
+}

@@ -1,0 +1,457 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.ctl;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmRequest;
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader;
+import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.schema.Buckets;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.datadir.ObservedFiles;
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Causes each problem in embedded members. Their disks are real files, whose writes a test can delay. */
+@Timeout(300)
+class DoctorTest {
+    private static final String NO_BACKUPS = ": it reports no scheduled backups\n";
+
+    @TempDir
+    Path work;
+
+    private final List<Node> nodes = new ArrayList<>();
+
+    private final class Node {
+        final String name = "m" + (nodes.size() + 1);
+        final String peerUrl = "http://127.0.0.1:" + FreePort.next();
+        final int port = FreePort.next();
+        final String url = "http://127.0.0.1:" + port;
+        final Map<String, String> settings = new HashMap<>(Map.of(
+                "name",
+                name,
+                "listen-peer-urls",
+                peerUrl,
+                "initial-advertise-peer-urls",
+                peerUrl,
+                "listen-client-urls",
+                url,
+                "advertise-client-urls",
+                url));
+        volatile Runnable beforeLogWrite = () -> {};
+
+        @Nullable
+        EmbeddedMember running;
+
+        Node(String... more) {
+            nodes.add(this);
+            for (String setting : more) {
+                settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
+            }
+        }
+
+        Node launch() {
+            Path data = ObservedFiles.of(work.resolve(name), (operation, paths) -> {
+                if (operation.equals("write") && paths.get(0).toString().contains("/member/wal")) {
+                    beforeLogWrite.run();
+                }
+            });
+            running = EmbeddedMember.on(data).settings(settings).launch();
+            return this;
+        }
+
+        EmbeddedMember member() {
+            Objects.requireNonNull(running).ready().join();
+            return Objects.requireNonNull(running);
+        }
+
+        StatusResponse status() {
+            return member().maintenance().status().join();
+        }
+
+        long put(String key, int bytes) {
+            return member().kv()
+                    .put(PutRequest.of(Bytes.utf8(key), Bytes.utf8("v".repeat(bytes))))
+                    .join()
+                    .header()
+                    .revision();
+        }
+
+        void compact() {
+            member().kv()
+                    .compact(new CompactionRequest(status().header().revision(), true))
+                    .join();
+        }
+
+        void stop() {
+            if (running != null) {
+                running.close();
+                running = null;
+            }
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::stop);
+    }
+
+    private Node single(String... settings) {
+        Node node = new Node(settings).launch();
+        node.member();
+        return node;
+    }
+
+    private String initialCluster() {
+        return nodes.stream().map(node -> node.name + "=" + node.peerUrl).collect(Collectors.joining(","));
+    }
+
+    /** Starts the nodes as one cluster, and makes the first one its leader. */
+    private void cluster(Node... all) {
+        nodes.forEach(node -> node.settings.put("initial-cluster", initialCluster()));
+        nodes.forEach(Node::launch);
+        long first = all[0].status().header().memberId();
+        Conditions.await("the leader m1", () -> {
+            for (Node node : all) {
+                node.member()
+                        .maintenance()
+                        .moveLeader(first)
+                        .exceptionally(notLeader -> null)
+                        .join();
+            }
+            return Stream.of(all).allMatch(node -> node.status().leader() == first);
+        });
+    }
+
+    @Test
+    void findsNothingInAHealthyClusterAndChangesNothing() {
+        Node m1 = new Node();
+        cluster(m1, new Node(), new Node());
+        Doctor doctor = Doctor.at(m1.url);
+        assertThat(doctor.settlesOn())
+                .isEqualTo("not checked [backup] m1, m2, m3" + NO_BACKUPS + "No problem found.\n");
+
+        m1.put("a", 1);
+        StatusResponse before = m1.status();
+        Doctor.assertHas(doctor.run(60));
+        StatusResponse after = m1.status();
+        assertThat(after.header().revision()).isEqualTo(before.header().revision());
+        assertThat(after.raftIndex() - before.raftIndex())
+                .as("at most one entry for each election")
+                .isBetween(0L, after.raftTerm() - before.raftTerm());
+
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 1; !done.get(); i++) {
+                        m1.put("key" + i % 20, 100);
+                        if (i % 50 == 0) {
+                            m1.compact();
+                        }
+                    }
+                },
+                task -> new Thread(task, "load").start());
+        try {
+            for (int i = 0; i < 10; i++) {
+                Doctor.assertHas(doctor.run(60));
+            }
+        } finally {
+            done.set(true);
+            load.join();
+        }
+    }
+
+    @Test
+    void acceptsALearnerOnceItHasStarted() {
+        Node m1 = single();
+        Node m2 = new Node("initial-cluster-state=existing");
+        m2.settings.put("initial-cluster", initialCluster());
+        m1.member().cluster().memberAdd(List.of(m2.peerUrl), true).join();
+        Doctor.at(m1.url).finds("[members] \\w+: it was added, but has not started");
+
+        m2.launch().member();
+        assertThat(Doctor.at(m1.url).settlesOn()).containsPattern("not checked \\[hashes] m2: .*learner");
+        assertThat(Doctor.at(m2.url).settlesOn()).containsPattern("not checked \\[members] \\w+: .*learner");
+    }
+
+    @Test
+    void namesMembersThatOnlyTheirPeersReachUntilTheMajorityIsLost() {
+        Node m1 = new Node();
+        Node m2 = new Node("advertise-client-urls=" + m1.url); // one address before several members
+        Node m3 = new Node();
+        m3.settings.keySet().removeAll(List.of("listen-client-urls", "advertise-client-urls"));
+        Node m4 = new Node("advertise-client-urls=http://127.0.0.1:" + FreePort.next());
+        cluster(m1, m2, m3, m4);
+        Doctor doctor = Doctor.at(m1.url);
+        assertThat(doctor.settlesOn())
+                .contains(
+                        "not checked [members] m2: its client URL leads to another member",
+                        "not checked [members] m3: it has no client URL",
+                        "not checked [members] m4: cannot connect to");
+
+        m3.stop();
+        String third = "[members] m3: its peers are not connected to it";
+        doctor.finds(third);
+        m4.stop();
+        doctor.finds(
+                third, "[members] m4: its peers are not connected to it, and cannot connect", "[quorum] m1: no leader");
+        m1.stop();
+        doctor.finds("[members] " + m1.url + ": cannot connect");
+    }
+
+    @Test
+    void findsAHungDiskAndTheLagThatItCauses() {
+        Node m1 = new Node();
+        Node m2 = new Node();
+        cluster(m1, m2, new Node());
+        CompletableFuture<Void> repaired = new CompletableFuture<>();
+        m2.beforeLogWrite = repaired::join;
+        try {
+            for (int round = 0; round < 26; round++) {
+                Stream.generate(() -> m1.member().kv().put(PutRequest.of(Bytes.utf8("a"), Bytes.EMPTY)))
+                        .limit(200)
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+            Doctor.at(m1.url)
+                    .finds(
+                            "[stall] m2: /livez fails: .*raft_log",
+                            "[lag] m2: 5\\d{3} entries behind the leader",
+                            "[quorum] m2: a linearizable read does not finish");
+        } finally {
+            repaired.complete(null);
+        }
+        Doctor.at(m1.url).finds(); // a single slow write is no slow disk
+    }
+
+    @Test
+    void findsASlowDisk() {
+        Node m1 = single();
+        m1.beforeLogWrite = () -> Conditions.pause(Duration.ofMillis(140));
+        for (int i = 0; i < 12; i++) {
+            m1.put("a", 1);
+        }
+        Doctor.at(m1.url).finds("[disk] m1: \\d+ % of its syncs took over 0.\\d+ s");
+    }
+
+    @Test
+    void findsDifferentKeys() throws IOException {
+        Node m1 = new Node();
+        Node m2 = new Node();
+        cluster(m1, m2, new Node());
+        m1.put("a", 5);
+        m2.put("b", 5);
+        m2.stop();
+        try (StorageEngine engine = StorageEngines.named("h2").open(work.resolve("m2/member/store-h2"), Buckets.ALL)) {
+            WriteBatch batch = new WriteBatch();
+            try (StorageReader.Cursor rows = engine.scan(Buckets.KEY, Bytes.EMPTY, null, false)) {
+                assertThat(rows.next()).isTrue();
+                String changed = new String(rows.value().toArray(), ISO_8859_1).replace("vvvvv", "wrong");
+                batch.put(Buckets.KEY, rows.key(), Bytes.wrap(changed.getBytes(ISO_8859_1)));
+            }
+            engine.write(batch, engine.durableMark());
+            engine.flush();
+        }
+        m2.launch().member();
+        Doctor.at(m1.url).finds("[hashes] m2: its keys differ");
+    }
+
+    @Test
+    void findsHistoryThenTheQuotaThenItsAlarm() {
+        int quota = 4 << 20;
+        try (EmbeddedMember member = EmbeddedMember.inMemory()
+                .name("m1")
+                .listen("http://127.0.0.1:0")
+                .quotaBytes(quota)
+                .settings(Map.of("auto-compaction-retention", "0"))
+                .start()) {
+            Doctor doctor = Doctor.at(member.clientUrls().get(0));
+            PutRequest put = PutRequest.of(Bytes.utf8("a"), Bytes.wrap(new byte[quota / 32]));
+            IntConsumer write = count -> IntStream.range(0, count)
+                    .forEach(i ->
+                            member.kv().put(put).exceptionally(full -> null).join());
+            write.accept(14);
+            doctor.finds();
+            write.accept(4);
+            doctor.finds("[history] m1: 18 revisions for 1 keys");
+            write.accept(9);
+            doctor.finds("[history] m1", "[quota] m1: the store takes 8\\d % of its quota");
+            write.accept(9);
+            doctor.finds("[history] m1", "[quota] m1", "[alarms] m1: the alarm NOSPACE");
+        }
+    }
+
+    @Test
+    void findsKeysThatFillTheirMemory() {
+        Node m1 = single("memory-budget-bytes=33554432");
+        Doctor doctor = Doctor.at(m1.url);
+        int keys = 0;
+        while (doctor.run(60).exitCode() == 0) {
+            for (int i = 0; i < 8; i++) {
+                m1.put(keys++ + "k".repeat(20_000), 0);
+            }
+        }
+        doctor.finds("[memory] m1: keys and leases take 7\\d % of their memory");
+        while (m1.status().errors().isEmpty()) {
+            m1.member()
+                    .kv()
+                    .put(PutRequest.of(Bytes.utf8(keys++ + "k".repeat(20_000)), Bytes.EMPTY))
+                    .exceptionally(full -> null)
+                    .join();
+        }
+        doctor.finds("[memory] m1: .*new keys are refused");
+    }
+
+    @Test
+    void findsAnOverdueBackup() throws IOException {
+        Path folder = work.resolve("volume/backups");
+        Node m1 = single("backup-dir=" + folder, "backup-interval=1s", "heartbeat-interval=20", "election-timeout=200");
+        Conditions.await(
+                "a backup",
+                () -> Stream.ofNullable(folder.toFile().list())
+                        .flatMap(Stream::of)
+                        .anyMatch(name -> name.endsWith(".db")));
+        assertThat(Doctor.at(m1.url).settlesOn()).isEqualTo("No problem found.\n");
+
+        Conditions.await(
+                "a file in place of the volume",
+                () -> { // the member may create the folder again meanwhile
+                    Files.move(
+                            work.resolve("volume"),
+                            Files.createTempDirectory(work, "lost").resolve("volume"));
+                    return work.resolve("volume").toFile().createNewFile();
+                });
+        Conditions.retry(
+                "an overdue backup",
+                () -> Doctor.at(m1.url).run(60).out(),
+                out -> out.contains("problem [backup] m1: a backup is overdue, and the last is of 2"));
+        m1.stop();
+        m1.launch().member();
+        Doctor.at(m1.url)
+                .finds(
+                        "[backup] m1: it cannot write to its backup directory",
+                        "[backup] m1: a backup is overdue, and none exists");
+    }
+
+    @Test
+    void findsCertificatesThatExpireSoonOrHaveExpired() {
+        TestAuthority authority = TestAuthority.create(work, "ca");
+        Path ca = authority.write("ca.crt");
+        TestCertificate server = authority.issue("server", certificate("server", 100));
+        TestCertificate client = authority.issue("client", certificate("client", 100));
+        String url = "https://127.0.0.1:" + FreePort.next();
+        single(
+                "listen-client-urls=" + url,
+                "advertise-client-urls=" + url,
+                "cert-file=" + server.cert(),
+                "key-file=" + server.key(),
+                "trusted-ca-file=" + ca,
+                "client-cert-auth=true");
+        Doctor doctor = Doctor.at(url, "--cacert=" + ca, "--cert=" + client.cert(), "--key=" + client.key());
+        assertThat(doctor.settlesOn()).isEqualTo("not checked [backup] m1" + NO_BACKUPS + "No problem found.\n");
+
+        authority.issue("server", certificate("server", 29));
+        authority.issue("client", certificate("client", 29));
+        String own = "[certificates] --cert: the certificate CN=client expires at";
+        doctor.finds(own, "[certificates] m1: the certificate CN=server in " + server.cert() + " expires at");
+        authority.issue("server", certificate("server", -1));
+        doctor.finds(own, "[certificates] " + url + ": .*x509: certificate has expired");
+    }
+
+    static CertificateSpec certificate(String name, int daysLeft) {
+        return CertificateSpec.named(name)
+                .addresses("127.0.0.1")
+                .valid(Duration.ofDays(-300), Duration.ofDays(daysLeft));
+    }
+
+    @Test
+    void logsInOnceAndNamesWhatTheUserMayNotCheck() {
+        Node m1 = new Node("bcrypt-cost=4");
+        Node m2 = new Node();
+        cluster(m1, m2);
+        InProcessCtl ctl = new InProcessCtl(m1.url);
+        for (String line : List.of("user add root:r", "user grant-role root root", "user add app:a", "auth enable")) {
+            assertThat(ctl.run(line, "").exitCode()).isZero();
+        }
+        long index = m1.status().raftIndex();
+        assertThat(Doctor.at(m1.url, "--user=root:r").run(60).out())
+                .isEqualTo("not checked [backup] m1, m2" + NO_BACKUPS + "No problem found.\n");
+        assertThat(m1.status().raftIndex()).isEqualTo(index + 1);
+        assertThat(Doctor.at(m1.url, "--user=app:a").settlesOn())
+                .contains("not checked [hashes] m1, m2: etcdserver: permission denied");
+        Doctor.at(m1.url).finds("[access] .*user name is empty");
+        Doctor.at(m1.url, "--user=root:x").finds("[access] .*authentication failed");
+
+        m2.stop(); // a login needs a majority, but the metrics do not
+        Doctor.at(m1.url, "--user=root:r").finds("[access] .*no leader", "[quorum] \\w+: no leader is known");
+    }
+
+    @Test
+    void findsEndpointsOfTwoClustersAlsoAtAUnixSocket() {
+        String socket = "unix://" + work.resolve("s");
+        single("listen-client-urls=" + socket, "advertise-client-urls=" + socket);
+        assertThat(Doctor.at(socket).settlesOn())
+                .isEqualTo("not checked [backup] m1" + NO_BACKUPS + "No problem found.\n");
+        Doctor.at(socket + "," + single().url).finds("[endpoints] .*another cluster");
+    }
+
+    @Test
+    void keepsANameAsTextInBothFormats() {
+        try (EmbeddedMember member = EmbeddedMember.inMemory()
+                .name("a\n\u001b[2J\"b")
+                .listen("http://127.0.0.1:0")
+                .start()) {
+            String url = member.clientUrls().get(0);
+            member.maintenance()
+                    .alarm(new AlarmRequest(
+                            AlarmAction.ACTIVATE,
+                            member.maintenance().status().join().header().memberId(),
+                            AlarmType.CORRUPT))
+                    .join();
+            assertThat(Doctor.at(url).run(60).out())
+                    .startsWith(
+                            "problem [alarms] a\\n\\x1b[2J\"b: the alarm CORRUPT refuses writes. Remedy: replace it");
+            String json = """
+                {"problems":[{"check":"alarms","members":[NAME],"problem":"the alarm CORRUPT refuses writes",\
+                "remedy":"replace it, then disarm the alarm"}],\
+                "unchecked":[{"check":"backup","members":[NAME],"reason":"it reports no scheduled backups"}]}
+                """;
+            assertThat(Doctor.at(url, "-w=json").run(60))
+                    .isEqualTo(new Program(1, json.replace("NAME", "\"a\\n\\u001b[2J\\\"b\""), ""));
+            assertThat(Doctor.at(url, "-w=table").run(60).exitCode()).isEqualTo(4);
+        }
+    }
+}
