@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +45,7 @@ class CertificateMonitorTest {
     private TestAuthority authority;
     private Path authorities;
     private TestCertificate own;
-    private CertificateMonitor monitor;
+    private @Nullable CertificateMonitor monitor;
 
     /** The clock, and the gauges by their name and the values of their labels. */
     private static final class Surroundings implements Clock, Metrics {
@@ -52,10 +54,12 @@ class CertificateMonitorTest {
         Instant now = Instant.now();
 
         private Map<List<String>, Long> named(String name) {
-            return Map.of(
-                            "quorate_certificate_expiry_timestamp_seconds", expiries,
-                            "quorate_certificate_renew_by_timestamp_seconds", renewals)
-                    .get(name);
+            return Objects.requireNonNull(Map.of(
+                            "quorate_certificate_expiry_timestamp_seconds",
+                            expiries,
+                            "quorate_certificate_renew_by_timestamp_seconds",
+                            renewals)
+                    .get(name));
         }
 
         @Override
@@ -115,7 +119,7 @@ class CertificateMonitorTest {
 
     /** Runs a check, and returns its log. */
     private List<String> check() {
-        monitor.check();
+        Objects.requireNonNull(monitor).check();
         assertThat(world.renewals.keySet()).isEqualTo(world.expiries.keySet());
         List<String> lines = new ArrayList<>();
         for (SubstituteLoggingEvent event = events.poll(); event != null; event = events.poll()) {

@@ -123,12 +123,11 @@ class NewAuthorityIT {
         final Relay peers = own(new Relay(peerTarget::get));
         final String name = "m" + members.size();
         final Home home = new Home(name);
-        ServerProcess process;
 
         Member() throws IOException {}
 
-        void spawn(String transport) throws IOException {
-            process = own(ServerCommand.quorate(home.folder)
+        ServerProcess spawn(String transport) throws IOException {
+            return own(ServerCommand.quorate(home.folder)
                     .member(name, url(peers.port()))
                     .listenToPeers(url(peerPort))
                     .cluster(members.stream()
@@ -228,11 +227,12 @@ class NewAuthorityIT {
         for (int i = 0; i < 3; i++) {
             members.add(new Member());
         }
+        List<ServerProcess> processes = new ArrayList<>();
         for (Member member : members) {
-            member.spawn(transport);
+            processes.add(member.spawn(transport));
         }
-        for (Member member : members) {
-            member.process.awaitReady();
+        for (ServerProcess process : processes) {
+            process.awaitReady();
         }
     }
 
