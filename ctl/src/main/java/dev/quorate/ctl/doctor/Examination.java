@@ -192,8 +192,11 @@ final class Examination {
         return Stream.concat(chain.stream().map(Expiry::of), authority.stream()).toList();
     }
 
+    /** Leaves a pipe to the connections: it can be read only once. */
     private static List<X509Certificate> certificates(String file) throws IOException {
-        return file.isEmpty() ? List.of() : PemFiles.certificates(file, Files.readAllBytes(Path.of(file)));
+        Path path = Path.of(file);
+        boolean skipped = file.isEmpty() || (Files.exists(path) && !Files.isRegularFile(path));
+        return skipped ? List.of() : PemFiles.certificates(file, Files.readAllBytes(path));
     }
 
     private static void start(Runnable work) {
