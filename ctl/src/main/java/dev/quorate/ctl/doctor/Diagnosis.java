@@ -115,6 +115,8 @@ final class Diagnosis {
     private void silence(String name, String reason) {
         if (reason.contains("x509: ")) {
             findings.problem(Check.CERTIFICATES, name, reason, "renew its certificate, or correct --cacert");
+        } else if (reason.matches("(?s).*fatal alert: (\\w*certificate|unknown_ca).*")) {
+            findings.problem(Check.CERTIFICATES, name, reason, "give a valid --cert and --key that it trusts");
         } else {
             findings.problem(Check.MEMBERS, name, reason);
         }

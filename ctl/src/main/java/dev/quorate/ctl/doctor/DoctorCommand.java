@@ -34,6 +34,9 @@ public final class DoctorCommand {
     }
 
     private static void run(Arguments arguments, Console console) throws IOException {
+        if (arguments.count() > 0) {
+            throw ExitException.badArguments("doctor takes no arguments; name the members with --endpoints");
+        }
         Session session = Session.of(arguments, console);
         boolean json = session.display().format() == Display.Format.JSON;
         if (!json && session.display().format() != Display.Format.SIMPLE) {

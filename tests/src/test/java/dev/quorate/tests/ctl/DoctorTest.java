@@ -382,6 +382,8 @@ class DoctorTest {
                 "client-cert-auth=true");
         Doctor doctor = Doctor.at(url, "--cacert=" + ca, "--cert=" + client.cert(), "--key=" + client.key());
         assertThat(doctor.settlesOn()).isEqualTo("not checked [backup] m1" + NO_BACKUPS + "No problem found.\n");
+        Doctor.at(url, "--cacert=" + ca).finds("[certificates] " + url + ": .*fatal alert: .*certificate");
+        assertThat(Doctor.at(url, url).run(60).err()).contains("doctor takes no arguments");
 
         authority.issue("server", certificate("server", 29));
         authority.issue("client", certificate("client", 29));
