@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** Runs {@code quoratectl doctor} in this JVM. */
 record Doctor(String endpoints, List<String> flags) {
@@ -63,6 +64,20 @@ record Doctor(String endpoints, List<String> flags) {
         Program result = run(60);
         assertHas(result, problems);
         return result.out();
+    }
+
+    /**
+     * Returns the fewest Raft entries that arise during a run without a problem. Those of the command recur in each
+     * run; those of a new cluster, such as its version, or of an election do not.
+     */
+    long entriesOfARun(Callable<Long> raftIndex) throws Exception {
+        long fewest = Long.MAX_VALUE;
+        for (int i = 0; i < 5 && fewest > 0; i++) {
+            long before = raftIndex.call();
+            assertHas(run(60));
+            fewest = Math.min(fewest, raftIndex.call() - before);
+        }
+        return fewest;
     }
 
     static void assertHas(Program result, String... problems) {

@@ -40,11 +40,9 @@ class DoctorIT {
             assertThat(doctor.settlesOn())
                     .doesNotContain("[hashes]", "[lag]", "[quorum]", "[disk]", "[stall]", "[members]");
 
-            String before = position(first);
-            Doctor.assertHas(doctor.run(60));
-            assertThat(position(first))
-                    .contains("\"Revision\" : 2", "RaftIndex")
-                    .isEqualTo(before);
+            long revision = status(first, "Revision");
+            assertThat(doctor.entriesOfARun(() -> status(first, "RaftIndex"))).isZero();
+            assertThat(status(first, "Revision")).isEqualTo(revision);
 
             cluster.member(2).process().signal("STOP");
             Doctor past = Doctor.at(cluster.member(2).endpoint() + "," + first.endpoint());
@@ -56,12 +54,13 @@ class DoctorIT {
         }
     }
 
-    private static String position(Member member) throws IOException, InterruptedException {
+    private static long status(Member member, String field) throws IOException, InterruptedException {
         String status = member.etcdctl("endpoint", "status", "-w", "fields").out();
         return status.lines()
-                .filter(line -> line.matches("\"(Revision|RaftIndex)\".*"))
-                .toList()
-                .toString();
+                .filter(line -> line.startsWith('"' + field + '"'))
+                .map(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

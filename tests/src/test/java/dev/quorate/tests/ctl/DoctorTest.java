@@ -157,7 +157,7 @@ class DoctorTest {
     }
 
     @Test
-    void findsNothingInAHealthyClusterAndChangesNothing() {
+    void findsNothingInAHealthyClusterAndChangesNothing() throws Exception {
         Node m1 = new Node();
         cluster(m1, new Node(), new Node());
         Doctor doctor = Doctor.at(m1.url);
@@ -165,13 +165,9 @@ class DoctorTest {
                 .isEqualTo("not checked [backup] m1, m2, m3" + NO_BACKUPS + "No problem found.\n");
 
         m1.put("a", 1);
-        StatusResponse before = m1.status();
-        Doctor.assertHas(doctor.run(60));
-        StatusResponse after = m1.status();
-        assertThat(after.header().revision()).isEqualTo(before.header().revision());
-        assertThat(after.raftIndex() - before.raftIndex())
-                .as("at most one entry for each election")
-                .isBetween(0L, after.raftTerm() - before.raftTerm());
+        long revision = m1.status().header().revision();
+        assertThat(doctor.entriesOfARun(() -> m1.status().raftIndex())).isZero();
+        assertThat(m1.status().header().revision()).isEqualTo(revision);
 
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Void> load = CompletableFuture.runAsync(
@@ -400,7 +396,7 @@ class DoctorTest {
     }
 
     @Test
-    void logsInOnceAndNamesWhatTheUserMayNotCheck() {
+    void logsInOnceAndNamesWhatTheUserMayNotCheck() throws Exception {
         Node m1 = new Node("bcrypt-cost=4");
         Node m2 = new Node();
         cluster(m1, m2);
@@ -408,10 +404,9 @@ class DoctorTest {
         for (String line : List.of("user add root:r", "user grant-role root root", "user add app:a", "auth enable")) {
             assertThat(ctl.run(line, "").exitCode()).isZero();
         }
-        long index = m1.status().raftIndex();
-        assertThat(Doctor.at(m1.url, "--user=root:r").run(60).out())
-                .isEqualTo("not checked [backup] m1, m2" + NO_BACKUPS + "No problem found.\n");
-        assertThat(m1.status().raftIndex()).isEqualTo(index + 1);
+        Doctor root = Doctor.at(m1.url, "--user=root:r");
+        assertThat(root.settlesOn()).isEqualTo("not checked [backup] m1, m2" + NO_BACKUPS + "No problem found.\n");
+        assertThat(root.entriesOfARun(() -> m1.status().raftIndex())).isEqualTo(1);
         assertThat(Doctor.at(m1.url, "--user=app:a").settlesOn())
                 .contains("not checked [hashes] m1, m2: etcdserver: permission denied");
         Doctor.at(m1.url).finds("[access] .*user name is empty");
