@@ -313,7 +313,10 @@ class NewAuthorityIT {
         assertThat(lasting.get("last")).isPresent();
     }
 
-    /** Leads the connections to one member to a server of the test. */
+    /**
+     * Leads all connections of peers to a server of the test. With gRPC, a stream in either direction would end the
+     * dialling.
+     */
     private void assertPeersDialOnlyTheNewAuthority() throws IOException {
         for (TestAuthority authority : List.of(former, next)) {
             TestCertificate own = authority.issue("server", local("server"));
@@ -324,8 +327,8 @@ class NewAuthorityIT {
             try (SSLServerSocket server = (SSLServerSocket)
                     tls.server().newContext().getServerSocketFactory().createServerSocket(0, 50, LOOPBACK)) {
                 server.setSoTimeout((int) LIMIT.toMillis());
-                members.get(0).peerTarget.set(server.getLocalPort());
-                members.get(0).peers.closeConnections();
+                members.forEach(member -> member.peerTarget.set(server.getLocalPort()));
+                members.forEach(member -> member.peers.closeConnections());
                 try (SSLSocket socket = (SSLSocket) server.accept()) {
                     socket.setSoTimeout((int) LIMIT.toMillis());
                     assertThat(completesHandshake(socket)).isEqualTo(authority.equals(next));
