@@ -4,9 +4,6 @@ package dev.quorate.ctl.browse;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.ctl.browse.Usage.Sum;
-import dev.quorate.ctl.channel.ChannelFactory;
-import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -26,7 +23,6 @@ import java.util.Locale;
 /** {@code du}: prints the prefixes whose keys and values take the most bytes. */
 final class DuCommand {
     private static final String LINE = "%8s %10s  %s";
-    private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
     private DuCommand() {}
 
@@ -60,25 +56,13 @@ final class DuCommand {
         }
         Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
         Usage usage = new Usage(prefix, depth, limit == 0 ? Long.MAX_VALUE : limit);
-        PagedRange pages = new PagedRange(client(session, arguments), KeyRange.prefix(prefix), false);
+        PagedRange pages = new PagedRange(session.timedCalls(), KeyRange.prefix(prefix), false);
         pages.forEach(new Progress(console, "du"), usage::add);
         if (format == Format.JSON) {
             writeJson(new Json(console.out()), usage, pages.revision());
         } else {
             writeLines(console.out(), usage, pages.revision());
         }
-    }
-
-    /** etcd limits a page only by its number of keys. A page that the client refuses is read again in parts. */
-    private static Client client(Session session, Arguments arguments) {
-        if (arguments.number("max-recv-bytes") > 0) {
-            return session.timedCalls();
-        }
-        ClientSettings given = session.settings();
-        ChannelFactory limited = given.channels().withReceiveMax(RESPONSE_BYTES_MAX);
-        return session.client(
-                        new ClientSettings(given.endpoints(), limited, given.credentials(), given.dialTimeoutNanos()))
-                .withinEach(session::commandDeadline);
     }
 
     private static void writeLines(Output out, Usage usage, long revision) {

@@ -37,11 +37,6 @@ public record ChannelFactory(
         return new ChannelFactory(clock, other, keepAliveNanos, keepAliveTimeoutNanos, sendMax, receiveMax);
     }
 
-    /** Returns a copy with another limit for responses, in bytes. */
-    public ChannelFactory withReceiveMax(int bytes) {
-        return new ChannelFactory(clock, tls, keepAliveNanos, keepAliveTimeoutNanos, sendMax, bytes);
-    }
-
     /**
      * Returns a channel that has not connected yet.
      *

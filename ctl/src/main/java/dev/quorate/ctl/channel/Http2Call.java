@@ -38,6 +38,7 @@ final class Http2Call implements Channel.Call, Runnable {
     private final Method<?, ?> method;
     private final Map<String, String> metadata;
     private final Channel.Listener listener;
+    private final int receiveMax;
 
     private final Queue<ByteBuffer> requests = new ArrayDeque<>();
     private long unsentBytes;
@@ -67,6 +68,8 @@ final class Http2Call implements Channel.Call, Runnable {
         this.method = method;
         this.metadata = new HashMap<>(options.metadata());
         this.listener = listener;
+        this.receiveMax =
+                (int) Math.min(channel.settings.receiveMax(), options.memory().shareBytes());
         long timeout = options.timeoutNanos();
         this.deadline = timeout == 0 ? Long.MAX_VALUE : Http2Channel.plus(channel.now(), timeout);
     }
@@ -204,7 +207,7 @@ final class Http2Call implements Channel.Call, Runnable {
 
     private void readPrefix() {
         long length = Integer.toUnsignedLong(ByteBuffer.wrap(partial).getInt(1));
-        int max = Math.min(channel.settings.receiveMax(), Integer.MAX_VALUE - 16);
+        int max = Math.min(receiveMax, Integer.MAX_VALUE - 16);
         if (length > max) {
             end(tooLarge("grpc: received", length, max), true);
         } else if (partial[0] != 0) {

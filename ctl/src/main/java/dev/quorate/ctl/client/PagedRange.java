@@ -5,6 +5,8 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.RangeStream;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class PagedRange {
     private static final long PAGE_BYTES = 2 << 20;
     private static final long PAGE_KEYS_MAX = 1000;
+    /** etcd limits a response only by its number of keys. A larger one is refused, and read again in parts. */
+    private static final ResponseMemory SEVERAL_KEYS = new ResponseMemory(new MemoryShare(16 << 20));
 
     private final Client client;
     private final boolean keysOnly;
@@ -95,7 +99,7 @@ public final class PagedRange {
     private KeyValues nextChunk() {
         try {
             if (stream == null) {
-                stream = client.kv(kv -> kv.rangeStream(request(0)));
+                stream = client.kv(kv -> kv.within(SEVERAL_KEYS).rangeStream(request(0)));
             }
             RangeResponse chunk = client.read(stream::next);
             if (chunk != null && !chunk.kvs().isEmpty()) {
@@ -118,7 +122,9 @@ public final class PagedRange {
     private KeyValues nextPage() {
         while (true) {
             try {
-                KeyValues page = client.range(request(pageKeys)).kvs();
+                ResponseMemory memory = pageKeys == 1 ? ResponseMemory.UNLIMITED : SEVERAL_KEYS;
+                KeyValues page = client.kv(kv -> kv.within(memory).range(request(pageKeys)))
+                        .kvs();
                 long fitting =
                         PAGE_BYTES * page.size() / Math.max(1, page.packed().length());
                 pageKeys = Math.max(1, Math.min(fitting, Math.min(2 * pageKeys, PAGE_KEYS_MAX)));

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The memory of {@code du} with a real etcd, whose pages have no limit in bytes. */
+/** The memory of {@code du} and {@code export} with a real etcd, whose pages have no limit in bytes. */
 class DuIT {
     @TempDir
     Path work;
@@ -27,7 +27,7 @@ class DuIT {
     }
 
     @Test
-    void sumsLargeValuesAfterSmallOnesWithASmallHeap() throws IOException, InterruptedException {
+    void readsLargeValuesAfterSmallOnesWithASmallHeap() throws IOException, InterruptedException {
         try (ServerProcess etcd = ServerProcess.start(TestPrograms.etcdProgramOrSkip("etcd"), work, List.of())) {
             InProcessCtl ctl = new InProcessCtl(etcd.endpoint());
             assertThat(ctl.run("import", entries("a/", 200, "")).exitCode()).isZero();
@@ -47,6 +47,17 @@ class DuIT {
                     .as(du.err())
                     .contains("[{\"prefix\":\"b/\",\"keys\":100,\"bytes\":100000000},"
                             + "{\"prefix\":\"a/\",\"keys\":200,\"bytes\":1200}]");
+
+            Program export = Program.run(
+                    List.of(
+                            "sh",
+                            "-c",
+                            "\"$0\" export --endpoints \"$1\" --command-timeout=60s | wc -l",
+                            program,
+                            etcd.endpoint()),
+                    Map.of("QUORATE_JAVA_OPTS", "-Xmx96m"));
+
+            assertThat(export.out().strip()).as(export.err()).isEqualTo("300");
         }
     }
 }

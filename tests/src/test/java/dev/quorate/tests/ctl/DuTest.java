@@ -174,6 +174,23 @@ class DuTest {
     }
 
     @Test
+    void readsAValueThatIsLargerThanAPage() {
+        try (EmbeddedMember large = EmbeddedMember.inMemory()
+                .listen("http://127.0.0.1:0")
+                .settings(Map.of("max-request-bytes", "18000000"))
+                .start()) {
+            Map.of("a", 1, "b", 17_000_000, "c", 1)
+                    .forEach((key, size) -> large.kv()
+                            .put(PutRequest.of(bytes(key), Bytes.wrap(new byte[size])))
+                            .join());
+
+            Program du = new InProcessCtl(large.clientUrls().get(0)).run("du -w json", "");
+
+            assertThat(du.out()).as(du.err()).contains("\"total\":{\"keys\":3,\"bytes\":17000005}");
+        }
+    }
+
+    @Test
     void printsNoSumsIfItsRevisionIsCompacted() {
         put("a", 1);
         Runnable compact = () -> {
