@@ -11,6 +11,8 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
@@ -20,8 +22,13 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.space.Volume;
 import dev.quorate.tests.datadir.ObservedFiles;
 import dev.quorate.tests.harness.Program;
 import java.io.IOException;
@@ -35,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -307,6 +315,21 @@ class DoctorTest {
             doctor.finds("[history] m1", "[quota] m1: the store takes 8\\d % of its quota");
             write.accept(9);
             doctor.finds("[history] m1", "[quota] m1", "[alarms] m1: the alarm NOSPACE");
+        }
+    }
+
+    @Test
+    void findsAFullDiskUnderTheAutopilot() {
+        Node m1 = new Node("autopilot=true", "storage=bbolt", "data-dir=" + work.resolve("m1"));
+        MemberConfig config =
+                TextSettings.of(m1.settings).resultFor(MemberConfig.DEFAULTS).config();
+        AtomicLong free = new AtomicLong(1 << 30);
+        Adapters adapters = Adapters.INSTALLED.with(Volume.class, new Volume(16 << 20, free::get));
+        try (RunningMember member = RunningMember.launch(config, Metrics.NONE, false, adapters, new StartWaits())) {
+            member.awaitReady();
+            Doctor.at(m1.url).finds();
+            free.set(0);
+            Doctor.at(m1.url).finds("[quota] m1: .*the disk is nearly full", "[alarms] m1: the alarm NOSPACE");
         }
     }
 
