@@ -8,20 +8,15 @@ import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.connect.Sockets;
 import dev.quorate.security.PemTls;
+import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /** TLS connections under the same certificate rules as those of a member. Loaded only by commands that use TLS. */
 final class ClientTls {
-    /** A command may have a client for each member, and a pipe with the authorities can be read only once. */
-    private static final Map<Certificates, ClientTls> FROM_PIPES = new HashMap<>();
-
     private final Tls.Credentials credentials;
     private final String serverName;
 
@@ -35,21 +30,18 @@ final class ClientTls {
      *
      * @throws IOException if a file is missing or malformed; the message has the text of etcd
      */
-    static synchronized ClientTls load(Certificates settings) throws IOException {
-        ClientTls known = FROM_PIPES.isEmpty() ? null : FROM_PIPES.get(settings); // the first hash is slow
-        if (known != null) {
-            return known;
+    static ClientTls load(Certificates settings) throws IOException {
+        for (String file : List.of(settings.cert(), settings.key(), settings.authorities())) {
+            if (!file.isEmpty() && new File(file).exists() && !new File(file).isFile()) {
+                PemTls.readForCommand(file);
+            }
         }
         TlsSettings tls = new TlsSettings(
                 new TlsFiles(settings.cert(), settings.key(), "", "", settings.authorities(), ""),
                 CertificateRules.NONE.withServerName(settings.serverName()),
                 TlsProtocols.DEFAULTS,
                 settings.skipVerify());
-        ClientTls loaded = new ClientTls(new PemTls().loadClient(tls), settings.serverName());
-        if (!settings.authorities().isEmpty() && !Files.isRegularFile(Path.of(settings.authorities()))) {
-            FROM_PIPES.put(settings, loaded);
-        }
-        return loaded;
+        return new ClientTls(new PemTls().loadClient(tls), settings.serverName());
     }
 
     /** Returns a new context, so that no earlier session is resumed with a certificate that has been replaced. */

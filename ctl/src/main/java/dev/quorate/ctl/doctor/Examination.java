@@ -19,9 +19,8 @@ import dev.quorate.ctl.doctor.Source.Expiry;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.security.PemTls;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Comparator;
@@ -192,11 +191,8 @@ final class Examination {
         return Stream.concat(chain.stream().map(Expiry::of), authority.stream()).toList();
     }
 
-    /** Leaves a pipe to the connections: it can be read only once. */
     private static List<X509Certificate> certificates(String file) throws IOException {
-        Path path = Path.of(file);
-        boolean skipped = file.isEmpty() || (Files.exists(path) && !Files.isRegularFile(path));
-        return skipped ? List.of() : PemFiles.certificates(file, Files.readAllBytes(path));
+        return file.isEmpty() ? List.of() : PemFiles.certificates(file, PemTls.readForCommand(file));
     }
 
     private static void start(Runnable work) {

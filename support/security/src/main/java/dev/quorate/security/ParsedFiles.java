@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ final class ParsedFiles<T> {
             return true;
         }
     }
+
+    private static final Map<String, byte[]> PIPES = new ConcurrentHashMap<>();
 
     private final List<String> files;
     private final Parser<T> parser;
@@ -73,10 +78,20 @@ final class ParsedFiles<T> {
         }
     }
 
+    /** Reads a file. If it is a pipe, its content also serves all later readings. */
+    static synchronized byte[] readAndKeepPipe(String file) throws IOException {
+        byte[] content = read(file);
+        if (!new File(file).isFile()) {
+            PIPES.put(file, content);
+        }
+        return content;
+    }
+
     /** Reads a file. Error messages are those of Go. */
     static byte[] read(String file) throws IOException {
         try {
-            return Files.readAllBytes(Path.of(file));
+            byte[] kept = PIPES.get(file);
+            return kept != null ? kept : Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
         } catch (AccessDeniedException e) {

@@ -9,12 +9,15 @@ import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +97,37 @@ class DoctorIT {
                     .finds(
                             "[certificates] default: the certificate CN=server expires at",
                             "[certificates] default: the certificate CN=ca expires at");
+        }
+    }
+
+    @Test
+    void checksCertificatesThatComeFromPipes() throws Exception {
+        TestAuthority authority =
+                TestAuthority.create(work, DoctorTest.certificate("ca", 20).purposes());
+        String ca = authority.write("ca.crt").toString();
+        TestCertificate own = authority.issue("own", DoctorTest.certificate("own", 100));
+        TestCertificate client = authority.issue("client", DoctorTest.certificate("client", 10));
+        int port = FreePort.next();
+        ServerCommand command =
+                ServerCommand.of(TestPrograms.quorate(), work).clients("https://127.0.0.1:" + port, port);
+        try (ServerProcess server = command.flags(
+                        "--cert-file=" + own.cert(), "--key-file=" + own.key(), "--trusted-ca-file=" + ca)
+                .start()) {
+            String line = "exec \"$0\" doctor --command-timeout=60s --endpoints \"$1\""
+                    + " --cacert <(cat \"$2\") --cert <(cat \"$3\") --key <(cat \"$4\")";
+            Path program = TestPrograms.quorate().resolveSibling("../bin/quoratectl");
+
+            Program doctor = Program.run(
+                    Stream.of("bash", "-c", line, program, server.endpoint(), ca, client.cert(), client.key())
+                            .map(Object::toString)
+                            .toList(),
+                    Map.of());
+
+            Doctor.assertHas(
+                    doctor,
+                    "[certificates] default: the certificate CN=ca in ",
+                    "[certificates] --cert: the certificate CN=client expires at",
+                    "[certificates] --cert: the certificate CN=ca expires at");
         }
     }
 }
