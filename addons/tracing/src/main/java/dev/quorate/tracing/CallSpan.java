@@ -9,6 +9,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.api.transport.CallTracer;
+import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
@@ -85,14 +86,18 @@ final class CallSpan implements CallTracer.Span {
         }
         ended = true;
         call.setAttribute("rpc.response.status_code", code == StatusCode.CANCELED ? "CANCELLED" : code.name());
+        String error = description.substring(0, Math.min(description.length(), TEXT_MAX));
         switch (code) {
             case UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS ->
-                call.setStatus(
-                        io.opentelemetry.api.trace.StatusCode.ERROR,
-                        description.substring(0, Math.min(description.length(), TEXT_MAX)));
+                call.setStatus(io.opentelemetry.api.trace.StatusCode.ERROR, error);
             default -> {} // the other codes are no fault of the server
         }
         if (operation != null) {
+            if (code != StatusCode.OK) {
+                operation.addEvent(
+                        "exception",
+                        Attributes.builder().put("exception.message", error).build());
+            }
             backlog.end(operation);
         }
         backlog.end(call);

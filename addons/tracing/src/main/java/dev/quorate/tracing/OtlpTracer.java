@@ -84,6 +84,7 @@ final class OtlpTracer implements CallTracer {
 
     @Override
     public void close() {
+        backlog.stopping.succeed();
         sdk.shutdown().join(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         backlog.close();
     }

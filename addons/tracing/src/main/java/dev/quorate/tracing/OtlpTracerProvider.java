@@ -18,8 +18,14 @@ public final class OtlpTracerProvider implements CallTracer.Provider {
     @Override
     public CallTracer open(CallTracer.Settings settings) {
         SDK_LOG.setLevel(Level.OFF);
-        Backlog backlog =
-                new Backlog(AddressText.of(settings.collector()), Logs.of(Backlog.class), Clock.getDefault()::nanoTime);
+        String address = AddressText.of(settings.collector());
+        var log = Logs.of(Backlog.class);
+        log.atInfo()
+                .addKeyValue("address", address)
+                .addKeyValue("sampling-rate", settings.samplesPerMillion())
+                .log(
+                        "tracing the calls with a sampled traceparent, and sampling-rate in a million of those without one");
+        Backlog backlog = new Backlog(address, log, Clock.getDefault()::nanoTime);
         return new OtlpTracer(settings, new Collector(settings.collector(), backlog), backlog);
     }
 }

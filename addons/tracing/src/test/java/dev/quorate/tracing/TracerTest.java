@@ -58,7 +58,7 @@ class TracerTest {
             public CompletableResultCode export(Collection<SpanData> spans) {
                 answer.join();
                 exported.addAll(spans);
-                backlog.exported(spans.size(), null);
+                backlog.exported(spans.size(), 0, "");
                 return flush();
             }
 
@@ -116,14 +116,14 @@ class TracerTest {
         assertThat(droppedIn(log.element())).isEqualTo(3 * Backlog.SPANS_MAX);
     }
 
-    /** Each span arrives or is counted in the log. Warnings are rare, and none stays away for longer than the pause. */
+    /** Each span arrives or is counted in the log. Lines are rare, and after a loss the last one is a warning. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void accountsForEverySpanInFewLines(long seed) {
         Random random = new Random(seed);
         long undelivered = 0;
         long uncounted = 0;
-        long warnedNanos = -Backlog.PAUSE_NANOS;
+        long recoveredNanos = -Backlog.PAUSE_NANOS;
         boolean warned = false;
         int waiting = 0;
         int overflow = 0;
@@ -140,24 +140,25 @@ class TracerTest {
                 }
                 assertThat(waiting).isBetween(1, Backlog.SPANS_MAX);
                 int batch = Math.min(waiting, 512);
-                boolean fails = random.nextInt(5) == 0;
+                int rejected = random.nextInt(5) == 0 ? 1 + random.nextInt(batch) : 0;
                 nowNanos += random.nextLong(Backlog.PAUSE_NANOS / 4);
-                backlog.exported(batch, fails ? "refused" : null);
+                backlog.exported(batch, rejected, "refused");
                 waiting -= batch;
-                undelivered -= fails ? 0 : batch;
-                uncounted += overflow + (fails ? batch : 0);
+                undelivered -= batch - rejected;
+                uncounted += overflow + rejected;
 
-                if (!warned && uncounted > 0 && nowNanos - warnedNanos >= Backlog.PAUSE_NANOS) {
+                if (!warned && uncounted > 0) {
                     SubstituteLoggingEvent warning = log.remove();
                     assertThat(warning.getLevel()).isEqualTo(Level.WARN);
-                    assertThat(warning.getMessage()).containsPattern("error=(refused|spans arise faster)");
+                    assertThat(warning.getMessage())
+                            .contains(rejected > 0 ? "error=refused" : "error=spans arise faster");
                     warned = true;
-                    warnedNanos = nowNanos;
-                } else if (warned && !fails && overflow == 0) {
+                } else if (warned && rejected + overflow == 0 && nowNanos - recoveredNanos >= Backlog.PAUSE_NANOS) {
                     assertThat(droppedIn(log.remove())).isEqualTo(uncounted);
                     undelivered -= uncounted;
                     uncounted = 0;
                     warned = false;
+                    recoveredNanos = nowNanos;
                 }
                 overflow = 0;
                 assertThat(log).isEmpty();
@@ -165,6 +166,16 @@ class TracerTest {
         }
         backlog.close();
         assertThat(log.stream().mapToLong(TracerTest::droppedIn).sum()).isEqualTo(undelivered);
+    }
+
+    @Test
+    void namesTheErrorOfARefusedPut() throws InterruptedException {
+        List<SpanData> spans = spansOf(CallTracer.MILLION, tracer -> {
+            CallTracer.Span span = start(tracer, PUT);
+            span.received(Bytes.EMPTY);
+            span.end(StatusCode.INVALID_ARGUMENT, "no key");
+        });
+        assertThat(spans.get(0).getEvents()).singleElement().asString().contains("exception.message=\"no key\"");
     }
 
     @Test

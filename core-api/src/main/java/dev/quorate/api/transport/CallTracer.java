@@ -3,7 +3,6 @@ package dev.quorate.api.transport;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.function.Function;
 import org.apiguardian.api.API;
@@ -16,7 +15,7 @@ public interface CallTracer {
     int MILLION = 1_000_000;
 
     /** Destination and names of the spans, and the share of calls without a parent that are sampled. */
-    record Settings(InetSocketAddress collector, String serviceName, String instanceId, int samplesPerMillion) {}
+    record Settings(SocketAddress collector, String serviceName, String instanceId, int samplesPerMillion) {}
 
     /** The adapter on the class path. It does not wait for the collector. */
     interface Provider {

@@ -7,6 +7,8 @@ import dev.quorate.api.transport.CallTracer;
 import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.Setting;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -84,7 +86,7 @@ public record ProcessFlags(
                 .bool(false);
         String address = in.flag(
                         "distributed-tracing-address",
-                        "Host and port of the collector, for OTLP over gRPC without TLS.")
+                        "Host and port of the collector, or `unix:PATH`, for OTLP over gRPC without TLS.")
                 .text("localhost:4317");
         String service = in.flag("distributed-tracing-service-name", "The attribute `service.name` of the spans.")
                 .text("etcd");
@@ -101,16 +103,24 @@ public record ProcessFlags(
         }
         refuseIf(
                 rate < 0 || rate > CallTracer.MILLION, "--distributed-tracing-sampling-rate must be from 0 to 1000000");
-        Matcher parts = Pattern.compile("(?:dns:///|http://)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})/?")
+        return new CallTracer.Settings(collector(address), service, instance, rate);
+    }
+
+    /** Takes the forms of gRPC, as etcd does, and the URL that other exporters take. */
+    private static SocketAddress collector(String address) {
+        if (address.matches("unix:(///|/)?[^/\\x00][^\\x00]*")) {
+            return UnixDomainSocketAddress.of(address.replaceFirst("unix:(//)?", ""));
+        }
+        Matcher parts = Pattern.compile(
+                        "(?:dns:(?:///)?|passthrough:///|http://)?(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})/?")
                 .matcher(address);
         int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
         refuseIf(
                 port < 1 || port > 65_535,
-                "--distributed-tracing-address must be a host and a port, such as localhost:4317, but is \"" + address
-                        + "\"");
+                "--distributed-tracing-address must be a host and a port without TLS, such as localhost:4317, or"
+                        + " unix:PATH, but is \"" + address + "\"");
         String host = Objects.requireNonNullElse(parts.group(1), parts.group(2));
-        return new CallTracer.Settings(
-                InetSocketAddress.createUnresolved(host.isEmpty() ? "localhost" : host, port), service, instance, rate);
+        return InetSocketAddress.createUnresolved(host.isEmpty() ? "localhost" : host, port);
     }
 
     private static ProcessFlags logging(Declarations in, CallTracer.@Nullable Settings tracing) {

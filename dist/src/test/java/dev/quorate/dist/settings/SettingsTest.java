@@ -370,6 +370,8 @@ class SettingsTest {
         "[::1]:1,::1",
         ":1,localhost",
         "dns:///otel:1,otel",
+        "dns:otel:1,otel",
+        "passthrough:///otel:1,otel",
         "http://otel:1/,otel"
     })
     void configuresTracing(String address, String host) {
@@ -383,9 +385,18 @@ class SettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "address,''", "address,collector", "address,https://collector:4317", "address,collector:0",
-                "address,collector:65536",
-        "address,::1:4317", "address,a b:4317", "sampling-rate,-1", "sampling-rate,1000001", "sampling-rate,4294967296"
+        "address,''",
+        "address,collector",
+        "address,https://collector:4317",
+        "address,collector:0",
+        "address,collector:65536",
+        "address,::1:4317",
+        "address,unix:",
+        "address,unix://host/s",
+        "address,a b:4317",
+        "sampling-rate,-1",
+        "sampling-rate,1000001",
+        "sampling-rate,4294967296"
     })
     void refusesAnInvalidSettingOfTracingOnlyIfThatIsOn(String name, String value) {
         String flag = "distributed-tracing-" + name;

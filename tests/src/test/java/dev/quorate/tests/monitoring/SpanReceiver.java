@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /**
  * Receiver of OTLP over gRPC on the loopback interface.
@@ -39,12 +41,16 @@ final class SpanReceiver implements AutoCloseable {
 
     private final Queue<Span> spans = new ConcurrentLinkedQueue<>();
     private final Server server;
+    private final Queue<Consumer<StreamObserver<Empty>>> nextAnswers = new ConcurrentLinkedQueue<>();
     private volatile boolean silent;
 
     SpanReceiver(int port) throws IOException {
+        this(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+    }
+
+    SpanReceiver(NettyServerBuilder listener) throws IOException {
         MethodDescriptor.Marshaller<Empty> any = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                .addService(ServerServiceDefinition.builder(SERVICE)
+        server = listener.addService(ServerServiceDefinition.builder(SERVICE)
                         .addMethod(
                                 MethodDescriptor.newBuilder(any, any)
                                         .setType(MethodDescriptor.MethodType.UNARY)
@@ -69,7 +75,31 @@ final class SpanReceiver implements AutoCloseable {
         silent = true;
     }
 
+    /** Refuses one more batch, without taking its spans. */
+    void refuseOnce(Status status) {
+        nextAnswers.add(response -> response.onError(status.asException()));
+    }
+
+    /** Answers one more batch with a partial success that rejects one span. */
+    void rejectOneSpan(String reason) {
+        ByteString partial = ByteString.copyFromUtf8("\010\001\022" + (char) reason.length() + reason);
+        UnknownFieldSet.Field field =
+                UnknownFieldSet.Field.newBuilder().addLengthDelimited(partial).build();
+        nextAnswers.add(response -> {
+            response.onNext(Empty.newBuilder()
+                    .setUnknownFields(
+                            UnknownFieldSet.newBuilder().addField(1, field).build())
+                    .build());
+            response.onCompleted();
+        });
+    }
+
     private void export(Empty request, StreamObserver<Empty> response) {
+        Consumer<StreamObserver<Empty>> special = nextAnswers.poll();
+        if (special != null) {
+            special.accept(response);
+            return;
+        }
         for (UnknownFieldSet ofResource : messages(request.getUnknownFields(), 1)) {
             Map<String, Object> resource = attributes(message(ofResource, 1), 1);
             for (UnknownFieldSet ofScope : messages(ofResource, 2)) {

@@ -8,6 +8,8 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -29,12 +31,18 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -363,6 +371,55 @@ class TracingIT {
             } finally {
                 channel.shutdownNow();
             }
+        }
+    }
+
+    @Test
+    void bridgesAnOutageAndCountsRejectedSpansAtAUnixSocket() throws IOException, InterruptedException {
+        Path socket = work.resolve("s");
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (SpanReceiver receiver = new SpanReceiver(NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(socket))
+                        .channelType(NioServerDomainSocketChannel.class)
+                        .bossEventLoopGroup(loop)
+                        .workerEventLoopGroup(loop));
+                ServerProcess server =
+                        tracing(TestPrograms.quorate(), "unix://" + socket).start()) {
+            assertThat(lines(server, "tracing the calls"))
+                    .singleElement()
+                    .asString()
+                    .contains(socket.toString());
+            receiver.refuseOnce(Status.UNAVAILABLE);
+            post(server, "traceparent: " + traceparent(1), "/v3/kv/put", PUT_JSON);
+            assertThat(awaitCode(receiver, 1)).isEqualTo("\"OK\"");
+            assertThat(lines(server, DROPPING)).isEmpty();
+
+            receiver.rejectOneSpan("the quota is used up");
+            post(server, "traceparent: " + traceparent(2), "/v3/kv/put", PUT_JSON);
+            server.awaitLine("the collector rejects spans: the quota is used up");
+            server.stop();
+            assertThat(lines(server, "\"dropped-spans\":1}")).hasSize(1);
+            assertThat(lines(server, "channel option")).isEmpty();
+        } finally {
+            loop.shutdownGracefully();
+        }
+    }
+
+    @Test
+    void sendsTheLastSpansOfAMemberThatIsRemoved() throws Exception {
+        List<Path> programs = List.of(TestPrograms.quorate(), TestPrograms.quorate());
+        try (SpanReceiver receiver = new SpanReceiver(0);
+                ClusterProcess cluster = ClusterProcess.onLoopback(
+                        work,
+                        programs,
+                        "--enable-distributed-tracing",
+                        "--distributed-tracing-address=127.0.0.1:" + receiver.port(),
+                        "--strict-reconfig-check=false",
+                        "--distributed-tracing-sampling-rate=1000000")) {
+            Member removed = cluster.member(1);
+            cluster.makeLeader(cluster.member(0));
+            removed.etcdctl("member", "remove", cluster.id(removed));
+            assertThat(removed.process().awaitEnd()).isZero();
+            awaitCall(receiver, span -> span.name().endsWith("/MemberRemove"));
         }
     }
 
