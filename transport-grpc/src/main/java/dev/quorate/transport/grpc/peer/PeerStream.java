@@ -139,10 +139,10 @@ final class PeerStream implements FrameReader.KeepAliveListener {
         }
     }
 
-    /** Returns the description and the cause of a status. */
+    /** Returns the description and the cause of a status, without the names of Netty's classes in further lines. */
     static String describe(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         Throwable cause = status.getCause();
-        return cause == null ? text : text + ": " + cause.getMessage();
+        return cause == null ? text : text.split("\n", 2)[0] + ": " + FailureText.of(cause);
     }
 }

@@ -59,4 +59,12 @@ class PeerStreamTest {
         assertThat(peer.isConnected()).isFalse();
         assertThat(failures).isEmpty();
     }
+
+    @Test
+    void describesAFailureWithoutThePipeline() {
+        Status status = Status.UNAVAILABLE
+                .withDescription("io exception\nChannel Pipeline: [SslHandler#0]")
+                .withCause(new IllegalStateException("x509: refused"));
+        assertThat(PeerStream.describe(status)).isEqualTo("io exception: x509: refused");
+    }
 }
