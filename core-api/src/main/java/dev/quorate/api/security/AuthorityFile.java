@@ -12,6 +12,9 @@ import org.apiguardian.api.API;
 /** Trusted authorities that follow their file. A damaged file keeps the previous ones. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class AuthorityFile {
+    /** What to do about a {@link #problem}. */
+    public static final String REMEDY = "replace it with a complete, readable file";
+
     /** Reads the content of the file. */
     public interface Source {
         byte[] read() throws IOException;
@@ -25,6 +28,7 @@ public final class AuthorityFile {
     private List<X509Certificate> trusted;
     private boolean whole;
     private String reported = "";
+    private String problem = "";
 
     /**
      * Reads the file. Like etcd at its start, it takes the complete certificates of a damaged one.
@@ -57,10 +61,11 @@ public final class AuthorityFile {
                 notes.accept("read the trusted authorities of " + file + " again; it has " + trusted.size());
             }
             reported = "";
+            problem = "";
         } catch (IOException e) {
-            String warning = "cannot use the file of trusted authorities " + file + ": " + FailureText.of(e)
-                    + "; replace it with a complete file. Until then, the " + trusted.size()
-                    + " read before stay trusted";
+            problem = "cannot use the file of trusted authorities " + file + ": " + FailureText.of(e);
+            String warning = problem + "; " + REMEDY + ". Until then, "
+                    + (trusted.isEmpty() ? "none is trusted" : "the " + trusted.size() + " read before stay trusted");
             String state = warning + changed; // a file that was damaged at the start may be changed in vain
             if (!state.equals(reported)) {
                 warnings.accept(warning);
@@ -68,5 +73,10 @@ public final class AuthorityFile {
             reported = state;
         }
         return trusted;
+    }
+
+    /** Returns why the last reading was not used; empty if it was. */
+    public synchronized String problem() {
+        return problem;
     }
 }

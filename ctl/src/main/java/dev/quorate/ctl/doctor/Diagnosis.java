@@ -82,6 +82,9 @@ final class Diagnosis {
         for (Member member : members.values()) {
             if (reached.containsKey(member.id())) {
                 continue;
+            } else if (member.id() == 0) {
+                findings.unchecked(Check.MEMBERS, member.name(), "it is a gRPC proxy, which hides the members");
+                continue;
             }
             String id = Long.toHexString(member.id());
             List<String> urls = member.clientUrls().stream().map(Source::plain).toList();
@@ -95,7 +98,9 @@ final class Diagnosis {
                             ? source.silence()
                             : source.gaps().getOrDefault(Check.VERSIONS, "its client URL leads to another member");
                     problem |= !source.silence().isEmpty()
-                            && (down || source.given() || reason.equals(Source.LATE) || reason.contains("x509: "));
+                            && (down
+                                    || source.given()
+                                    || reason.matches("(?s)" + Source.LATE + "|.*(x509: |handshake_failure).*"));
                 }
             }
             if (member.name().isEmpty()) {
@@ -117,6 +122,8 @@ final class Diagnosis {
             findings.problem(Check.CERTIFICATES, name, reason, "renew its certificate, or correct --cacert");
         } else if (reason.matches("(?s).*fatal alert: (\\w*certificate|unknown_ca).*")) {
             findings.problem(Check.CERTIFICATES, name, reason, "give a valid --cert and --key that it trusts");
+        } else if (reason.contains("fatal alert: handshake_failure")) {
+            findings.problem(Check.CERTIFICATES, name, reason, "check its log, and that its key fits its certificate");
         } else {
             findings.problem(Check.MEMBERS, name, reason);
         }

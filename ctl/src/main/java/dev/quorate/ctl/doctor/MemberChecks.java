@@ -39,10 +39,17 @@ record MemberChecks(String name, Findings findings) {
         disk(metrics);
         List<Expiry> inUse = new ArrayList<>();
         for (Samples.Sample one : metrics.named("quorate_certificate_renew_by_timestamp_seconds")) {
-            long end = (long) metrics.value(EXPIRY, one.labels().values().toArray(String[]::new));
-            inUse.add(new Expiry(one.label("subject") + " in " + one.label("file"), end, (long) one.value()));
+            String what = one.label("subject") + " in " + one.label("file");
+            metrics.named(EXPIRY).stream()
+                    .filter(end -> end.labels().equals(one.labels()))
+                    .forEach(end -> inUse.add(new Expiry(what, (long) end.value(), (long) one.value())));
         }
-        expiry(inUse.isEmpty() ? source.handshake() : inUse, nowSeconds);
+        List<Expiry> others = new ArrayList<>(source.handshake()); // a proxy has certificates of its own
+        others.removeIf(seen -> inUse.stream().anyMatch(known -> known.notAfter() == seen.notAfter()));
+        expiry(inUse, nowSeconds);
+        expiry(others, nowSeconds);
+        metrics.named("quorate_certificate_problem")
+                .forEach(one -> findings.problem(Check.CERTIFICATES, name, one.label("problem"), one.label("remedy")));
     }
 
     void lag(double entries) {

@@ -4,6 +4,7 @@ package dev.quorate.security;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.security.CertificateErrors;
 import dev.quorate.api.security.PemFiles;
+import dev.quorate.api.text.FailureText;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -144,6 +145,20 @@ record Authorities(List<X509Certificate> trusted, String unread) {
                         "x509: cannot verify signature: insecure algorithm " + each.getSigAlgName());
             }
         }
+    }
+
+    /** Returns why a chain is refused for every purpose; empty if it is not. */
+    String refusal(List<X509Certificate> chain) {
+        String reason = "";
+        for (Purpose purpose : Purpose.values()) {
+            try {
+                verify(chain.toArray(X509Certificate[]::new), purpose);
+                return "";
+            } catch (CertificateException e) {
+                reason = FailureText.of(e);
+            }
+        }
+        return reason;
     }
 
     private static void checkPeriod(X509Certificate certificate) throws CertificateException {

@@ -6,6 +6,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.Tls;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,9 @@ final class CertificateMonitor {
     /** A file with more authorities is a general bundle, of which only the issuers of own certificates count. */
     private static final int AUTHORITIES_MAX = 10;
 
-    private record Series(String use, String file, String subject, String remedy) {
+    private record Series(String use, String file, String subject, String issuer, String remedy) {
         String[] labels() {
-            return new String[] {"use", use, "file", file, "subject", subject};
+            return new String[] {"use", use, "file", file, "subject", subject, "issuer", issuer};
         }
     }
 
@@ -34,6 +35,7 @@ final class CertificateMonitor {
     private final Metrics metrics;
     private final Clock clock;
     private final Logger log;
+    private final CertificateProblems problems;
     private final Map<Series, Long> loggedDaysLeft = new HashMap<>();
     private Map<Series, CertificateExpiry> exported = Map.of();
 
@@ -42,6 +44,7 @@ final class CertificateMonitor {
         this.metrics = metrics;
         this.clock = clock;
         this.log = log;
+        problems = new CertificateProblems(metrics, log);
     }
 
     void check() {
@@ -64,16 +67,19 @@ final class CertificateMonitor {
         });
         exported = found;
         found.forEach(this::logIfDue);
+        problems.report();
     }
 
-    private static void collect(String use, Tls.Credentials credentials, Map<Series, CertificateExpiry> found) {
+    private void collect(String use, Tls.Credentials credentials, Map<Series, CertificateExpiry> found) {
         if (!(credentials.keys() instanceof FileKeys keys && credentials.trust() instanceof CertificateTrust trust)) {
             return;
         }
         List<X509Certificate> chain = keys.lastValidChain();
         chain.forEach(each -> add(use, keys.certFile(), each, keys.renewal(), found));
         String file = trust.authoritiesFile();
-        List<X509Certificate> all = file.isEmpty() ? List.of() : List.of(trust.getAcceptedIssuers());
+        Authorities authorities = trust.fileAuthorities();
+        problems.examine(use.equals("peer"), keys, chain, file, authorities, Instant.ofEpochMilli(clock.wallMillis()));
+        List<X509Certificate> all = authorities.trusted();
         for (X509Certificate each : all) {
             boolean issuer =
                     chain.stream().anyMatch(own -> own.getIssuerX500Principal().equals(each.getSubjectX500Principal()));
@@ -98,7 +104,12 @@ final class CertificateMonitor {
     private static void add(
             String use, String file, X509Certificate added, String remedy, Map<Series, CertificateExpiry> found) {
         found.merge(
-                new Series(use, file, added.getSubjectX500Principal().getName(), remedy),
+                new Series(
+                        use,
+                        file,
+                        added.getSubjectX500Principal().getName(),
+                        added.getIssuerX500Principal().getName(),
+                        remedy),
                 CertificateExpiry.of(added),
                 (one, other) -> one.notAfter().isBefore(other.notAfter()) ? one : other);
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.security.CommonName;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -106,6 +107,13 @@ final class CertificateTrust extends X509ExtendedTrustManager {
     /** Returns the file of the authorities; empty if there is none. */
     String authoritiesFile() {
         return authorities == null ? "" : authorities.file();
+    }
+
+    /** Reads the authorities of that file. */
+    Authorities fileAuthorities() {
+        return authorities == null || authorities.file().isEmpty()
+                ? new Authorities(List.of(), "")
+                : authorities.read();
     }
 
     @Override

@@ -72,6 +72,15 @@ final class FileKeys extends X509ExtendedKeyManager {
         return certFile;
     }
 
+    boolean isSelfSigned() {
+        return selfSigned;
+    }
+
+    /** Returns why the last reading of the files has failed; empty if it has not. */
+    String failure() {
+        return reportedFailure;
+    }
+
     /** Returns how an operator renews the certificate. */
     String renewal() {
         return selfSigned

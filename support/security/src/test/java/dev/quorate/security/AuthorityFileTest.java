@@ -97,6 +97,8 @@ class AuthorityFileTest {
         String second = pems.get(2);
         for (String damaged : List.of(
                 pems.get(1).strip() + second,
+                (pems.get(1) + second).replace('\n', '\r'),
+                pems.get(1) + second.replace("CERTIFICATE", "TRUSTED CERTIFICATE"),
                 "\u00ef\u00bb\u00bf" + pems.get(1) + second,
                 pems.get(1) + second.substring(100),
                 pems.get(1).substring(0, 100) + "\n" + second,
@@ -109,7 +111,9 @@ class AuthorityFileTest {
             assertThat(names(file)).as(damaged).isEqualTo("a0");
         }
         assertThat(log)
-                .hasSize(8)
+                .hasSize(10)
+                .anyMatch(line -> line.contains("a line break is missing"))
+                .anyMatch(line -> line.contains("CR alone"))
                 .filteredOn(line -> line.contains("byte order mark"))
                 .hasSize(2);
     }

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Random;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,7 @@ class CertificateMonitorTest {
     private static final class Surroundings implements Clock, Metrics {
         final Map<List<String>, Long> expiries = new HashMap<>();
         final Map<List<String>, Long> renewals = new HashMap<>();
+        final Map<List<String>, Long> problems = new HashMap<>();
         Instant now = Instant.now();
 
         private Map<List<String>, Long> named(String name) {
@@ -58,7 +61,9 @@ class CertificateMonitorTest {
                             "quorate_certificate_expiry_timestamp_seconds",
                             expiries,
                             "quorate_certificate_renew_by_timestamp_seconds",
-                            renewals)
+                            renewals,
+                            "quorate_certificate_problem",
+                            problems)
                     .get(name));
         }
 
@@ -133,7 +138,7 @@ class CertificateMonitorTest {
     }
 
     private static List<String> series(String use, Path file, String subject) {
-        return List.of("use", use, "file", file.toString(), "subject", subject);
+        return List.of("use", use, "file", file.toString(), "subject", subject, "issuer", "CN=root");
     }
 
     private static Instant endOf(Path file) throws IOException {
@@ -169,7 +174,7 @@ class CertificateMonitorTest {
         authority.issue("own", lasting("member", YEAR.multipliedBy(2)));
         authority.issue("caller", lasting("renamed", YEAR));
         TestAuthority.create(folder, "next").write("ca.crt");
-        assertThat(check()).isEmpty();
+        assertThat(check()).hasSize(2).allMatch(line -> line.contains("peers that trust"));
         assertThat(subjects()).containsExactlyInAnyOrder("CN=member", "CN=renamed", "CN=next");
         List<String> member = series("peer", own.cert(), "CN=member");
         assertThat(world.expiries).containsEntry(member, endOf(own.cert()).getEpochSecond());
@@ -181,6 +186,61 @@ class CertificateMonitorTest {
         Files.delete(authorities);
         check();
         assertThat(subjects()).containsExactlyInAnyOrder("CN=member", "CN=renamed", "CN=next");
+    }
+
+    /** A problem is shown exactly while a file is unusable or the member would refuse itself, and is logged once. */
+    @Test
+    void showsTheProblemsOfRandomFiles() throws IOException {
+        long seed = Long.getLong("quorate.seed", 1);
+        Random random = new Random(seed);
+        List<TestAuthority> both = List.of(authority, TestAuthority.create(folder, "next"));
+        start();
+        int issuer = 0;
+        int trusted = 0;
+        boolean damaged = false;
+        boolean keyless = false;
+        String before = "";
+        for (int step = 0; step < 80; step++) {
+            switch (random.nextInt(6)) {
+                case 0, 1 -> {
+                    issuer = random.nextInt(2);
+                    both.get(issuer).issue("own", lasting("member", YEAR));
+                    keyless = false;
+                }
+                case 2, 3 -> {
+                    trusted = random.nextInt(2);
+                    both.get(trusted).write("ca.crt");
+                    damaged = false;
+                }
+                case 4 -> {
+                    Files.writeString(authorities, "");
+                    damaged = true;
+                }
+                default -> {
+                    Files.deleteIfExists(own.key());
+                    keyless = true;
+                }
+            }
+            List<String> log = check();
+            String now = keyless ? "cannot use the cert" : issuer != trusted ? "peers that trust" : "";
+            List<String> expected = Stream.of(now, damaged ? "cannot use the file" : "")
+                    .filter(text -> !text.isEmpty())
+                    .toList();
+            String where = "-Dquorate.seed=" + seed + ", step " + step;
+            assertThat(world.problems.keySet()).as(where).hasSameSizeAs(expected);
+            assertThat(expected)
+                    .as(where)
+                    .allMatch(text -> world.problems.toString().contains(text));
+            assertThat(log.stream().map(line -> line.substring(0, 4)))
+                    .as(where)
+                    .containsExactlyElementsOf(
+                            now.equals(before)
+                                    ? List.of()
+                                    : Stream.of(now.isEmpty() ? "" : "WARN", before.isEmpty() ? "" : "INFO")
+                                            .filter(level -> !level.isEmpty())
+                                            .toList());
+            before = now;
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.dist.proxy.ProxyCommands;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.schema.Buckets;
 import dev.quorate.security.authority.CertificateSpec;
@@ -34,6 +35,7 @@ import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -410,6 +412,84 @@ class DoctorTest {
         doctor.finds(own, "[certificates] m1: the certificate CN=server in " + server.cert() + " expires at");
         authority.issue("server", certificate("server", -1));
         doctor.finds(own, "[certificates] " + url + ": .*x509: certificate has expired");
+    }
+
+    @Test
+    void findsTheMistakesOfAMoveToANewAuthority() throws IOException {
+        TestAuthority former = TestAuthority.create(work, "former");
+        TestAuthority next = TestAuthority.create(work, "next");
+        Path ca = former.write("ca.crt");
+        Path peerCa = former.write("peer-ca.crt");
+        TestCertificate server = former.issue("server", certificate("server", 100));
+        TestCertificate peer = former.issue("peer", certificate("peer", 100));
+        TestCertificate stranger = next.issue("stranger", certificate("stranger", 100));
+        String url = "https://127.0.0.1:" + FreePort.next();
+        String peerUrl = "https://127.0.0.1:" + FreePort.next();
+        single(
+                "listen-client-urls=" + url,
+                "advertise-client-urls=" + url,
+                "listen-peer-urls=" + peerUrl,
+                "initial-advertise-peer-urls=" + peerUrl,
+                "cert-file=" + server.cert(),
+                "key-file=" + server.key(),
+                "trusted-ca-file=" + ca,
+                "peer-cert-file=" + peer.cert(),
+                "peer-key-file=" + peer.key(),
+                "peer-trusted-ca-file=" + peerCa);
+        Doctor forgotten = Doctor.at(url, "--cacert=" + ca, "--cert=" + stranger.cert(), "--key=" + stranger.key());
+        for (int i = 0; i < 20; i++) { // the member may close the connection while the client writes
+            Doctor.assertHas(forgotten.run(60), "[certificates] " + url + ": .*fatal alert: .*certificate");
+        }
+        TestCertificate client = former.issue("client", certificate("client", 100));
+        Doctor doctor = Doctor.at(url, "--cacert=" + ca, "--cert=" + client.cert(), "--key=" + client.key());
+        doctor.finds();
+
+        Files.writeString(peerCa, Files.readString(next.write("next.crt")).strip() + Files.readString(ca));
+        Files.copy(stranger.key(), peer.key(), StandardCopyOption.REPLACE_EXISTING);
+        String joined = "trusted authorities " + peerCa + ": a line break is missing";
+        doctor.finds("[certificates] m1: .*" + joined, "[certificates] m1: .*" + peer.cert() + ": .*does not match");
+        Doctor.at(url, "--cacert=" + peerCa).finds("[certificates] " + url + ": .*unknown authority.*" + joined);
+
+        former.issue("peer", certificate("peer", 100));
+        next.write("peer-ca.crt");
+        doctor.finds("[certificates] m1: peers that trust " + peerCa + " refuse .*unknown authority");
+        next.issue("peer", certificate("peer", 100));
+        doctor.finds();
+
+        Files.copy(stranger.key(), server.key(), StandardCopyOption.REPLACE_EXISTING);
+        doctor.finds("[certificates] " + url + ": .*handshake_failure");
+    }
+
+    @Test
+    void findsOnlyTheCertificateOfAProxy() throws Exception {
+        TestAuthority authority = TestAuthority.create(work, "ca");
+        TestCertificate own = authority.issue("proxy", certificate("proxy", 3));
+        TestCertificate server = authority.issue("server", certificate("server", 100));
+        Path ca = authority.write("ca.crt");
+        String url = "https://127.0.0.1:" + FreePort.next();
+        single(
+                "listen-client-urls=" + url,
+                "advertise-client-urls=" + url,
+                "cert-file=" + server.cert(),
+                "key-file=" + server.key());
+        String address = "127.0.0.1:" + FreePort.next();
+        List<String> line = List.of(
+                "grpc-proxy",
+                "start",
+                "--listen-addr=" + address,
+                "--advertise-client-url=" + address,
+                "--endpoints=" + url,
+                "--cacert=" + ca,
+                "--cert-file=" + own.cert(),
+                "--key-file=" + own.key());
+        try (var proxy = ProxyCommands.parse(line).start(cause -> {
+            throw new AssertionError(cause);
+        })) {
+            assertThat(Doctor.at(address, "--cacert=" + ca)
+                            .settlesOn("[certificates] \\w+: the certificate CN=proxy expires at"))
+                    .as("%s", proxy)
+                    .containsPattern("not checked \\[members] .*: it is a gRPC proxy");
+        }
     }
 
     static CertificateSpec certificate(String name, int daysLeft) {

@@ -43,6 +43,7 @@ export function* problems(metrics, errors, names) {
   if (value("quorate_backup_directory_unusable") === 1) yield "This member cannot write to its backup directory. Give it access, or change --backup-dir.";
   if (value("quorate_backup_overdue") === 1) yield "A backup is overdue. The log names the cause: check --backup-dir and its free space.";
   for (const { labels, value: renewBy } of select(metrics, "quorate_certificate_renew_by_timestamp_seconds")) {
-    if (metrics.seconds > renewBy) yield `The certificate ${labels.subject} in ${labels.file} is valid only until ${time(value("quorate_certificate_expiry_timestamp_seconds", labels))}. Renew it.`;
+    if (metrics.seconds > renewBy) yield `The certificate ${labels.subject} in ${labels.file} is valid only until ${time(value("quorate_certificate_expiry_timestamp_seconds", labels))}. Renew it; if it is an authority that is no longer needed, remove it from its file.`;
   }
+  for (const { labels } of select(metrics, "quorate_certificate_problem")) yield `On this member, ${labels.problem}. Remedy: ${labels.remedy}.`;
 }
