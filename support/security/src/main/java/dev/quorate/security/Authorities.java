@@ -147,18 +147,14 @@ record Authorities(List<X509Certificate> trusted, String unread) {
         }
     }
 
-    /** Returns why a chain is refused for every purpose; empty if it is not. */
-    String refusal(List<X509Certificate> chain) {
-        String reason = "";
-        for (Purpose purpose : Purpose.values()) {
-            try {
-                verify(chain.toArray(X509Certificate[]::new), purpose);
-                return "";
-            } catch (CertificateException e) {
-                reason = FailureText.of(e);
-            }
+    /** Returns why a chain is refused; empty if it is not. */
+    String refusal(List<X509Certificate> chain, Purpose purpose) {
+        try {
+            verify(chain.toArray(X509Certificate[]::new), purpose);
+            return "";
+        } catch (CertificateException e) {
+            return FailureText.of(e);
         }
-        return reason;
     }
 
     private static void checkPeriod(X509Certificate certificate) throws CertificateException {

@@ -46,11 +46,11 @@ final class CertificateProblems {
                 && !keys.isSelfSigned()
                 && !chain.isEmpty()
                 && chain.get(0).getNotAfter().toInstant().isAfter(now)) {
-            String refusal = new Authorities(trust.trusted(), "").refusal(chain);
+            String refusal = new Authorities(trust.trusted(), "").refusal(chain, keys.purpose());
             if (!refusal.isEmpty()) {
                 found.add(new Problem(
                         "peers that trust " + file + " refuse the certificate " + keys.certFile() + ": " + refusal,
-                        "replace the certificate and its key, or add its authority to that file",
+                        "replace the certificate and its key, or correct that file or the clock",
                         true));
             }
         }

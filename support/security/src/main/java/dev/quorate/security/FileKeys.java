@@ -72,6 +72,10 @@ final class FileKeys extends X509ExtendedKeyManager {
         return certFile;
     }
 
+    Authorities.Purpose purpose() {
+        return owner.equals("client") ? Authorities.Purpose.CLIENT : Authorities.Purpose.SERVER;
+    }
+
     boolean isSelfSigned() {
         return selfSigned;
     }

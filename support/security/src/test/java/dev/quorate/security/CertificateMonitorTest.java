@@ -28,6 +28,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -241,6 +242,13 @@ class CertificateMonitorTest {
                                             .toList());
             before = now;
         }
+    }
+
+    @Test
+    void showsAPeerCertificateThatIsOnlyForServers() throws IOException {
+        start();
+        authority.issue("own", lasting("member", YEAR).purposes(KeyPurposeId.id_kp_serverAuth));
+        assertThat(check()).singleElement().asString().contains("peers that trust", "incompatible key usage");
     }
 
     @Test
