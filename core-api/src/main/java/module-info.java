@@ -19,6 +19,7 @@ module dev.quorate.api {
     exports dev.quorate.api.transport;
     exports dev.quorate.api.memory to
             dev.quorate.client,
+            dev.quorate.ctl,
             dev.quorate.keys.v2,
             dev.quorate.library,
             dev.quorate.mvcc,
