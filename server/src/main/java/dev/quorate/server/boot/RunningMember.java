@@ -37,12 +37,12 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.audit.AuditLog;
 import dev.quorate.server.autopilot.Actions;
-import dev.quorate.server.autopilot.Arrival;
 import dev.quorate.server.autopilot.AutopilotException;
+import dev.quorate.server.autopilot.BlockingJoin;
 import dev.quorate.server.autopilot.InstanceFolder;
-import dev.quorate.server.autopilot.Pilot;
-import dev.quorate.server.autopilot.Seeds;
-import dev.quorate.server.autopilot.Self;
+import dev.quorate.server.autopilot.LocalInstance;
+import dev.quorate.server.autopilot.MemberAutopilot;
+import dev.quorate.server.autopilot.SeedCalls;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.MonitoringConfig;
@@ -114,7 +114,7 @@ public final class RunningMember implements AutoCloseable {
     private final Object closing = new Object();
     private final FaultHandler faults = new Faults();
     private volatile @Nullable Member member;
-    private volatile @Nullable Pilot pilot;
+    private volatile @Nullable MemberAutopilot pilot;
     private volatile @Nullable SpaceCare space;
 
     private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters) {
@@ -311,7 +311,7 @@ public final class RunningMember implements AutoCloseable {
         RemoteMembers remote =
                 new RemoteMembers(provider.orElse(null), peerTls, peerSockets(), requestNanos, adapters, waits);
         Actions actions = new Actions(metrics, config.cluster().autopilot().enabled() ? openAuditLog(threads) : null);
-        Seeds seeds = arrive(
+        SeedCalls seeds = arrive(
                 remote,
                 threads,
                 actions,
@@ -371,7 +371,7 @@ public final class RunningMember implements AutoCloseable {
     }
 
     /** Waits until the autopilot has found the cluster. Returns null if it is off, or the storage keeps nothing. */
-    private @Nullable Seeds arrive(
+    private @Nullable SeedCalls arrive(
             RemoteMembers remote, Threads threads, Actions actions, StartWaits waits, LongFunction<Peers> port) {
         StorageConfig storage = config.storage();
         if (!config.cluster().autopilot().enabled()
@@ -385,11 +385,11 @@ public final class RunningMember implements AutoCloseable {
                 data,
                 () -> DataDir.open(data, null)::close,
                 () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent())) {
-            Self self = new Self(config, folder, new SecureRandom()::nextLong);
+            LocalInstance self = new LocalInstance(config, folder, new SecureRandom()::nextLong);
             waits.setAwaited(
                     "the seeds " + String.join(", ", config.seeds().members().keySet()));
-            Seeds seeds = new Seeds(self, remote::askAutopilot, clock, threads.timer(), waits::setAwaited);
-            Arrival.await(
+            SeedCalls seeds = new SeedCalls(self, remote::askAutopilot, clock, threads.timer(), waits::setAwaited);
+            BlockingJoin.await(
                     seeds,
                     actions,
                     id -> {
@@ -403,14 +403,15 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
-    private Pilot newPilot(Seeds seeds, Actions actions, ClusterBootstrap.Identity ids, Member restored, Peers peers) {
+    private MemberAutopilot newPilot(
+            SeedCalls seeds, Actions actions, ClusterBootstrap.Identity ids, Member restored, Peers peers) {
         seeds.self()
                 .adopt(ids.memberId(), ids.clusterId(), restored.membership().member(ids.memberId()));
-        return new Pilot(seeds, actions, restored, peers, faults);
+        return new MemberAutopilot(seeds, actions, restored, peers, faults);
     }
 
     private List<dev.quorate.api.model.Member> founders() {
-        Pilot autopilot = pilot;
+        MemberAutopilot autopilot = pilot;
         return autopilot == null ? List.of() : autopilot.founders();
     }
 
@@ -611,7 +612,7 @@ public final class RunningMember implements AutoCloseable {
     /** Opens the client ports when the member has joined its cluster. Runs on a thread of its own. */
     private void serve(Member restored, ClusterBootstrap.Identity identity, @Nullable Tls tls) {
         try {
-            Pilot autopilot = pilot;
+            MemberAutopilot autopilot = pilot;
             CompletableFuture<Object> joined =
                     CompletableFuture.anyOf(autopilot == null ? restored.publish() : autopilot.start(), failure, ready);
             clients.prepare(restored.services(), listenerSettings(tls), metrics, faults, restored.stallDetector());
@@ -680,7 +681,7 @@ public final class RunningMember implements AutoCloseable {
                 return; // a consequence of the first failure
             }
             try {
-                Pilot autopilot = pilot;
+                MemberAutopilot autopilot = pilot;
                 if (cause instanceof MemberRemovedException && autopilot != null) {
                     autopilot.removed();
                     LOG.warn("this member was removed from its cluster and stops; at its next start it joins again");

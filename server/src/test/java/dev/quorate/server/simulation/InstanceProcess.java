@@ -23,11 +23,11 @@ import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceStore;
-import dev.quorate.server.autopilot.Lobby;
-import dev.quorate.server.autopilot.Pilot;
+import dev.quorate.server.autopilot.JoinProtocol;
+import dev.quorate.server.autopilot.LocalInstance;
+import dev.quorate.server.autopilot.MemberAutopilot;
 import dev.quorate.server.autopilot.Report;
-import dev.quorate.server.autopilot.Seeds;
-import dev.quorate.server.autopilot.Self;
+import dev.quorate.server.autopilot.SeedCalls;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.RaftBootstrap;
@@ -58,7 +58,7 @@ final class InstanceProcess extends SimulatedProcess {
     private final AutopilotSimulation world;
     private final AutopilotRules rules;
     private final MemberConfig config;
-    private @Nullable Pilot pilot;
+    private @Nullable MemberAutopilot pilot;
     private @Nullable Throwable failure;
     private String awaited = "";
 
@@ -86,10 +86,10 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     void start() {
-        Self self = new Self(config, new Store(), world::nextLong);
+        LocalInstance self = new LocalInstance(config, new Store(), world::nextLong);
         rules.opened(this);
-        Seeds seeds = new Seeds(self, this::ask, pod.clock, timer, text -> awaited = text);
-        Lobby lobby = new Lobby(seeds, ACTIONS);
+        SeedCalls seeds = new SeedCalls(self, this::ask, pod.clock, timer, text -> awaited = text);
+        JoinProtocol lobby = new JoinProtocol(seeds, ACTIONS);
         after(lobby.checkRemoval(), () -> {
             if (!self.isWaiting()) {
                 boot(seeds);
@@ -122,7 +122,7 @@ final class InstanceProcess extends SimulatedProcess {
         });
     }
 
-    private void boot(Seeds seeds) {
+    private void boot(SeedCalls seeds) {
         Instance stored = Objects.requireNonNull(seeds.self().stored());
         Data data = directory.data == null ? world.newData(stored) : directory.data;
         directory.data = data;
@@ -140,7 +140,7 @@ final class InstanceProcess extends SimulatedProcess {
         Member restored = assembly.member();
         seeds.self()
                 .adopt(data.memberId(), data.clusterId(), restored.membership().member(data.memberId()));
-        Pilot autopilot = new Pilot(seeds, ACTIONS, restored, peers, this::fail);
+        MemberAutopilot autopilot = new MemberAutopilot(seeds, ACTIONS, restored, peers, this::fail);
         pilot = autopilot;
         clusterId = data.clusterId();
         appliedIndex = restored.restoredIndex();

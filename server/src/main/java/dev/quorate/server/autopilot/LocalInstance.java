@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This instance: its settings and its record. Each change is durable before another instance sees it. Thread-safe. */
 @API(status = API.Status.INTERNAL)
-public final class Self {
+public final class LocalInstance {
     private final MemberConfig config;
     private final InitialCluster seeds;
     private final InstanceStore store;
@@ -29,7 +29,7 @@ public final class Self {
      *
      * @throws AutopilotException if the directory is damaged or belongs to another instance
      */
-    public Self(MemberConfig config, InstanceStore store, LongSupplier random) {
+    public LocalInstance(MemberConfig config, InstanceStore store, LongSupplier random) {
         this.config = config;
         this.store = store;
         this.random = random;
@@ -87,7 +87,7 @@ public final class Self {
         return instance;
     }
 
-    /** Returns whether the instance has to pass the {@link Lobby} before Raft may start. */
+    /** Returns whether the instance has to pass the {@link JoinProtocol} before Raft may start. */
     public boolean isWaiting() {
         Instance now = instance;
         return now != null && now.stage() != Stage.MEMBER;

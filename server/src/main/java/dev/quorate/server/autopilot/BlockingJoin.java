@@ -13,18 +13,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
 import org.apiguardian.api.API;
 
-/** Leads the starting thread through the {@link Lobby}, with a peer port that belongs to no cluster. */
+/** Leads the starting thread through the {@link JoinProtocol}, with a peer port that belongs to no cluster. */
 @API(status = API.Status.INTERNAL)
-public final class Arrival {
-    private Arrival() {}
+public final class BlockingJoin {
+    private BlockingJoin() {}
 
     /**
      * Returns when Raft may start.
      *
      * @param port creates a transport for a member id, with the cluster id 0
      */
-    public static void await(Seeds seeds, Actions actions, LongFunction<Peers> port, StartWaits waits) {
-        Lobby lobby = new Lobby(seeds, actions);
+    public static void await(SeedCalls seeds, Actions actions, LongFunction<Peers> port, StartWaits waits) {
+        JoinProtocol lobby = new JoinProtocol(seeds, actions);
         await(lobby.checkRemoval(), waits);
         if (!seeds.self.isWaiting()) {
             return;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** What a leader has heard from its members in one term. Not thread-safe. */
-final class Contacts {
+final class MemberContacts {
     final long term;
     private final long leaderId;
     private final long electionMillis;
@@ -19,7 +19,7 @@ final class Contacts {
     /** Both times are those of the first sample until something is known. */
     private record Contact(boolean heard, long heardMillis, long behindMillis) {}
 
-    Contacts(long term, long leaderId, long electionMillis) {
+    MemberContacts(long term, long leaderId, long electionMillis) {
         this.term = term;
         this.leaderId = leaderId;
         this.electionMillis = electionMillis;

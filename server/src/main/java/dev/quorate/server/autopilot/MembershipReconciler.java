@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Gathers the view of a leader, and carries out the {@link AutopilotDecision}, one change at a time. Thread-safe. */
-final class LeaderDuties {
-    private static final Logger LOG = Logs.of(LeaderDuties.class);
+final class MembershipReconciler {
+    private static final Logger LOG = Logs.of(MembershipReconciler.class);
     private static final int STABLE_ELECTIONS = 3;
     private static final int APPLICANT_ELECTIONS = 5;
     private static final int SURVEY_ELECTIONS = 3;
     private static final int APPLICANTS_MAX = 256;
 
-    private final Seeds seeds;
-    private final Self self;
+    private final SeedCalls seeds;
+    private final LocalInstance self;
     private final Actions actions;
     private final dev.quorate.server.app.Member member;
     private final Replication replication;
@@ -48,15 +48,15 @@ final class LeaderDuties {
     private String hindrance = "";
 
     // Confined to the timer.
-    private @Nullable Contacts contacts;
-    private @Nullable Survey survey;
+    private @Nullable MemberContacts contacts;
+    private @Nullable SeedResponses survey;
     private long surveyMillis;
     private boolean asking;
     private boolean changing;
 
     private record Applicant(Member member, long askedMillis) {}
 
-    LeaderDuties(Seeds seeds, Actions actions, dev.quorate.server.app.Member member) {
+    MembershipReconciler(SeedCalls seeds, Actions actions, dev.quorate.server.app.Member member) {
         this.seeds = seeds;
         this.actions = actions;
         this.member = member;
@@ -109,10 +109,10 @@ final class LeaderDuties {
             return;
         }
         if (contacts == null || contacts.term != term) {
-            contacts = new Contacts(term, self.now().id(), self.electionMillis());
+            contacts = new MemberContacts(term, self.now().id(), self.electionMillis());
             survey = null;
         }
-        Contacts current = contacts;
+        MemberContacts current = contacts;
         replication.consensus().progress().thenAccept(progress -> seeds.timer.execute(() -> decide(current, progress)));
     }
 
@@ -122,7 +122,7 @@ final class LeaderDuties {
         applicants.clear();
     }
 
-    private void decide(Contacts current, List<MemberProgress> progress) {
+    private void decide(MemberContacts current, List<MemberProgress> progress) {
         if (progress.isEmpty() || !current.equals(contacts)) {
             return;
         }
@@ -130,7 +130,7 @@ final class LeaderDuties {
         AutopilotDecision decision = look(current, progress, now);
         Optional<Action> action = decision.next();
         boolean agreed = self.hasAgreed(self.now());
-        Survey last = survey;
+        SeedResponses last = survey;
         boolean fresh = last != null && now - surveyMillis < SURVEY_ELECTIONS * self.electionMillis();
         boolean paused = last != null && (!agreed || !last.refusals().isEmpty());
         // An idle cluster is not asked. Before a change it is, since a seed may have turned the autopilot off.
@@ -151,7 +151,7 @@ final class LeaderDuties {
         }
     }
 
-    private synchronized AutopilotDecision look(Contacts current, List<MemberProgress> progress, long now) {
+    private synchronized AutopilotDecision look(MemberContacts current, List<MemberProgress> progress, long now) {
         applicants
                 .values()
                 .removeIf(one -> now - one.askedMillis > APPLICANT_ELECTIONS * self.electionMillis()
@@ -170,7 +170,7 @@ final class LeaderDuties {
         return decision;
     }
 
-    private void surveyed(Survey result) {
+    private void surveyed(SeedResponses result) {
         asking = false;
         survey = result;
         surveyMillis = millis();

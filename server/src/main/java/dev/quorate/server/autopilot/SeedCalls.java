@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 
 /** Both sides of the call between instances, and the log of what this one waits for. Thread-safe. */
 @API(status = API.Status.INTERNAL)
-public final class Seeds {
-    private static final Logger LOG = Logs.of(Seeds.class);
+public final class SeedCalls {
+    private static final Logger LOG = Logs.of(SeedCalls.class);
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Calls whatever instance is at a URL. */
@@ -36,7 +36,7 @@ public final class Seeds {
         CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos);
     }
 
-    final Self self;
+    final LocalInstance self;
     final Clock clock;
     final ScheduledExecutorService timer;
     private final Network network;
@@ -45,8 +45,12 @@ public final class Seeds {
     private boolean logged;
 
     /** @param waitListener receives what the instance waits for, after each round */
-    public Seeds(
-            Self self, Network network, Clock clock, ScheduledExecutorService timer, Consumer<String> waitListener) {
+    public SeedCalls(
+            LocalInstance self,
+            Network network,
+            Clock clock,
+            ScheduledExecutorService timer,
+            Consumer<String> waitListener) {
         this.self = self;
         this.network = network;
         this.clock = clock;
@@ -54,16 +58,16 @@ public final class Seeds {
         this.waitListener = waitListener;
     }
 
-    public Self self() {
+    public LocalInstance self() {
         return self;
     }
 
     /** Asks all other seeds at once, and passes the result to a task on the timer. This is also the request to join. */
-    void survey(Consumer<Survey> then) {
+    void survey(Consumer<SeedResponses> then) {
         Instance own = self.now();
         Bytes request =
                 new Report(own, self.seeds().toString(), self.config().cluster().token(), false, "").encode();
-        Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        SeedResponses survey = new SeedResponses(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         List<CompletableFuture<?>> calls = new ArrayList<>();
         self.seeds().members().forEach((name, urls) -> {
             if (!name.equals(own.self().name())) {
@@ -83,7 +87,8 @@ public final class Seeds {
         return urls.size() == 1 ? first : first.exceptionallyCompose(e -> ask(urls.subList(1, urls.size()), request));
     }
 
-    private synchronized void add(Survey survey, String name, @Nullable Report answer, @Nullable Throwable failure) {
+    private synchronized void add(
+            SeedResponses survey, String name, @Nullable Report answer, @Nullable Throwable failure) {
         if (answer != null && answer.instance().self().name().equals(name)) {
             survey.answers().put(name, answer);
         } else if (answer != null) {
@@ -123,7 +128,7 @@ public final class Seeds {
     }
 
     /** Reports a wait for the seeds of a survey. */
-    void waitFor(String goal, Survey survey) {
+    void waitFor(String goal, SeedResponses survey) {
         String remedy = "";
         if (!survey.silences().isEmpty()) {
             remedy = ". Start the seeds that do not answer; a StatefulSet needs podManagementPolicy: Parallel, and its"
@@ -135,7 +140,7 @@ public final class Seeds {
         waitFor(goal + ": " + survey.describe() + remedy);
     }
 
-    private boolean lacksMajority(Survey survey) {
+    private boolean lacksMajority(SeedResponses survey) {
         long members =
                 survey.instances().filter(seed -> seed.stage() == Stage.MEMBER).count()
                         + (self.isSeed() && !self.isWaiting() ? 1 : 0);

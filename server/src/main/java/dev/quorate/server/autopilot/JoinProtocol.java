@@ -20,21 +20,23 @@ import org.apiguardian.api.API;
  * next start goes on from the record. Runs on the timer.
  */
 @API(status = API.Status.INTERNAL)
-public final class Lobby {
-    private final Seeds seeds;
-    private final Self self;
+public final class JoinProtocol {
+    private final SeedCalls seeds;
+    private final LocalInstance self;
     private final Actions actions;
     private final Set<String> confirmed = new HashSet<>(); // founders that can no longer answer "empty"
     private List<Long> emptyIds = List.of(); // of the other seeds, when they were last all empty
     private boolean askedByFounder; // in this round, by the first seed while it was empty; guarded by this
 
-    public Lobby(Seeds seeds, Actions actions) {
+    public JoinProtocol(SeedCalls seeds, Actions actions) {
         this.seeds = seeds;
         this.actions = actions;
         self = seeds.self;
     }
 
-    /** Asks once whether a member was removed while it was away. If so, it {@linkplain Self#isWaiting waits}. */
+    /**
+     * Asks once whether a member was removed while it was away. If so, it {@linkplain LocalInstance#isWaiting waits}.
+     */
     public CompletableFuture<Void> checkRemoval() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (self.stored() == null || self.isWaiting() || self.config().cluster().forceNew()) {
@@ -79,7 +81,7 @@ public final class Lobby {
         });
     }
 
-    private void round(CompletableFuture<Void> done, Consumer<Survey> step) {
+    private void round(CompletableFuture<Void> done, Consumer<SeedResponses> step) {
         if (done.isDone()) {
             return;
         }
@@ -94,7 +96,7 @@ public final class Lobby {
         });
     }
 
-    private synchronized void advance(Survey survey) {
+    private synchronized void advance(SeedResponses survey) {
         Instance own = self.now();
         survey.conflict(own).ifPresent(conflict -> {
             throw conflict;
@@ -130,14 +132,14 @@ public final class Lobby {
         return self.seeds().members().firstKey().equals(instance.self().name());
     }
 
-    private boolean mayFound(Survey survey) {
+    private boolean mayFound(SeedResponses survey) {
         return isFirstSeed(self.now())
                 && survey.isComplete()
                 && Stream.concat(Stream.of(self.now()), survey.instances())
                         .allMatch(seed -> seed.stage() == Stage.EMPTY);
     }
 
-    private void found(Survey survey) {
+    private void found(SeedResponses survey) {
         List<Member> founders = Stream.concat(Stream.of(self.now()), survey.instances())
                 .map(Instance::self)
                 .map(seed -> new Member(seed.id(), seed.name(), seed.peerUrls(), List.of(), false))
@@ -151,7 +153,7 @@ public final class Lobby {
      * Starts once no founder can answer "empty" any more. If the others were wiped, that answer would let them found a
      * second cluster. A founder with another id has lost its directory already.
      */
-    private void confirm(Survey survey) {
+    private void confirm(SeedResponses survey) {
         Instance own = self.now();
         survey.instances()
                 .filter(seed -> seed.clusterId() == own.clusterId() || !own.lists(seed.id()))

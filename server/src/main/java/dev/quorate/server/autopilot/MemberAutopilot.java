@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The autopilot of a running member. It answers other instances, and looks for its cluster while it has no leader. */
 @API(status = API.Status.INTERNAL)
-public final class Pilot {
+public final class MemberAutopilot {
     /** A seed with a wrong volume must not stop the others while they elect a leader. */
     private static final int ELECTIONS_BEFORE_CONFLICT = 5;
 
     private static final int TICKS_PER_ELECTION = 4;
 
-    private final Seeds seeds;
-    private final Self self;
+    private final SeedCalls seeds;
+    private final LocalInstance self;
     private final Instance own;
     private final Actions actions;
     private final dev.quorate.server.app.Member member;
@@ -33,14 +33,15 @@ public final class Pilot {
     private final Peers peers;
     private final FaultHandler faults;
     private final CompletableFuture<Void> voting = new CompletableFuture<>();
-    private volatile @Nullable LeaderDuties duties;
+    private volatile @Nullable MembershipReconciler duties;
 
     // Confined to the timer.
     private int leaderlessTicks;
     private boolean asking;
 
-    /** Registers the call of other instances. Called after {@link Self#adopt}, before the transport starts. */
-    public Pilot(Seeds seeds, Actions actions, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
+    /** Registers the call of other instances. Called after {@link LocalInstance#adopt}, before the transport starts. */
+    public MemberAutopilot(
+            SeedCalls seeds, Actions actions, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
         this.seeds = seeds;
         this.actions = actions;
         this.member = member;
@@ -59,7 +60,7 @@ public final class Pilot {
      */
     public CompletableFuture<Void> start() {
         Replication replication = member.replication();
-        LeaderDuties leading = new LeaderDuties(seeds, actions, member);
+        MembershipReconciler leading = new MembershipReconciler(seeds, actions, member);
         duties = leading;
         CompletableFuture<Void> published = member.publish();
         long millis = Math.max(1, self.electionMillis() / TICKS_PER_ELECTION);
@@ -84,7 +85,7 @@ public final class Pilot {
         return seeds.serve(request, asking -> {
             boolean belongs = asking.clusterId() == 0 || asking.clusterId() == own.clusterId();
             boolean removed = belongs && membership.isRemoved(asking.id());
-            LeaderDuties leading = duties;
+            MembershipReconciler leading = duties;
             String obstacle = leading != null && belongs && !removed ? leading.heard(asking) : "";
             Instance now = self.now();
             Instance current = now.stage() == Stage.MEMBER
@@ -94,7 +95,7 @@ public final class Pilot {
         });
     }
 
-    private void tick(Replication replication, LeaderDuties leading, CompletableFuture<Void> published) {
+    private void tick(Replication replication, MembershipReconciler leading, CompletableFuture<Void> published) {
         if (replication.proposals().isStopped()) {
             return;
         }
@@ -128,7 +129,7 @@ public final class Pilot {
         }
     }
 
-    private void lookForCluster(Survey survey) {
+    private void lookForCluster(SeedResponses survey) {
         asking = false;
         if (leaderlessTicks == 0) {
             return;

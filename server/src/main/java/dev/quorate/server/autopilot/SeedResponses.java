@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param refusals why a seed that runs has other settings
  * @param silences why a seed has not answered
  */
-record Survey(
+record SeedResponses(
         SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
     Stream<Instance> instances() {
         return answers.values().stream().map(Report::instance);
