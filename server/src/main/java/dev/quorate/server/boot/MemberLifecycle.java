@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.autopilot.MemberAutopilot;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Tracks whether a member is ready, has failed or is closed, and owns its open parts. Thread-safe. */
+final class MemberLifecycle implements FaultHandler {
+    private static final Logger LOG = Logs.of(MemberLifecycle.class);
+
+    private final OpenParts parts = new OpenParts();
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private volatile @Nullable MemberAutopilot pilot;
+
+    OpenParts parts() {
+        return parts;
+    }
+
+    CompletableFuture<Void> ready() {
+        return ready;
+    }
+
+    CompletableFuture<Throwable> failure() {
+        return failure;
+    }
+
+    /** Sets the autopilot that records a removal of the member. */
+    void reportRemovalTo(MemberAutopilot autopilot) {
+        pilot = autopilot;
+    }
+
+    @Override
+    public void fail(Throwable thrown) {
+        Throwable cause = LibraryConflict.explained(thrown);
+        if (parts.isClosed()) {
+            LOG.atWarn().setCause(cause).log("a task failed while the member was closed");
+            return;
+        }
+        if (failure.isDone()) {
+            return; // a consequence of the first failure
+        }
+        try {
+            MemberAutopilot autopilot = pilot;
+            if (cause instanceof MemberRemovedException && autopilot != null) {
+                autopilot.removed();
+                LOG.warn("this member was removed from its cluster and stops; at its next start it joins again");
+            } else if (cause instanceof MemberRemovedException) {
+                LOG.atWarn().addKeyValue("error", cause.getMessage()).log("server error");
+                LOG.atWarn().log("data-dir used by this member must be removed");
+            } else {
+                LOG.atError()
+                        .addKeyValue("error", FailureText.withRemedy(cause))
+                        .setCause(cause)
+                        .log("the member has failed and stops");
+            }
+        } finally {
+            failure.complete(cause);
+            ready.completeExceptionally(
+                    new BootException("the member failed during start-up: " + FailureText.withRemedy(cause), cause));
+        }
+    }
+
+    @Override
+    public void reportCallback(RuntimeException cause) {
+        LOG.atError().setCause(cause).log("a callback has thrown an exception; its subscription is closed");
+    }
+
+    void close() {
+        parts.close();
+        ready.completeExceptionally(new BootException("the member was closed before it was ready"));
+    }
+}

@@ -1,0 +1,441 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.security.Tls;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.EngineContext;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.api.transport.CallTracer;
+import dev.quorate.api.transport.ListenerSettings;
+import dev.quorate.api.transport.MetricsEndpoint;
+import dev.quorate.api.url.MemberUrl;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.node.LogLimits;
+import dev.quorate.raft.node.RaftNode;
+import dev.quorate.raft.node.Workers;
+import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.MonitoringConfig;
+import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.node.PeerMetrics;
+import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.StartSteps;
+import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.space.HistoryLimit;
+import dev.quorate.server.space.SpaceCare;
+import dev.quorate.server.space.Volume;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The startup sequence of a member, from loading its certificates to opening its client ports.
+ *
+ * <p>Each part that it opens belongs to the {@link MemberLifecycle}, which closes them in reverse order.
+ */
+final class MemberStartup {
+    private static final Logger LOG = Logs.of(MemberStartup.class);
+
+    private final MemberConfig config;
+    private final Clock clock = new SystemClock();
+    private final Metrics metrics;
+    private final Adapters adapters;
+    private final MemoryBudget memory;
+    private final V2Data v2;
+    private final StartSteps steps = new StartSteps(clock);
+    private final MemberLifecycle lifecycle;
+    private final OpenParts parts;
+    private final CompletableFuture<Throwable> failure;
+    private final CompletableFuture<Void> ready;
+    private final ClientPorts clients;
+    private final ReservedPorts peerPorts;
+    private final ReservedPorts metricsPorts;
+    private volatile @Nullable Member member;
+    private volatile @Nullable SpaceCare space;
+
+    MemberStartup(
+            MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, MemberLifecycle lifecycle) {
+        this.config = config;
+        this.metrics = metrics;
+        this.adapters = adapters;
+        this.lifecycle = lifecycle;
+        parts = lifecycle.parts();
+        failure = lifecycle.failure();
+        ready = lifecycle.ready();
+        v2 = new V2Data(config.storage(), discardV2Data);
+        memory = budgetOf(config.service().memoryBytes());
+        memory.register(metrics);
+        clients = new ClientPorts(config.service().watchProgressInterval(), newReservation());
+        peerPorts = newReservation();
+        metricsPorts = newReservation();
+    }
+
+    /** Returns the member; null until it is restored. */
+    @Nullable
+    Member member() {
+        return member;
+    }
+
+    ClientPorts clients() {
+        return clients;
+    }
+
+    private static MemoryBudget budgetOf(long bytes) {
+        if (bytes != 0 && bytes < MemoryBudget.BYTES_MIN) {
+            throw new BootException(
+                    "--memory-budget-bytes must be 0 or at least " + MemoryBudget.BYTES_MIN + ", not " + bytes);
+        }
+        return bytes == 0 ? MemoryBudget.ofJvm() : MemoryBudget.ofJvm(bytes);
+    }
+
+    private ReservedPorts newReservation() {
+        return parts.own(new ReservedPorts(
+                config.peers().sockets().reusePort(), config.storage().dataDir()));
+    }
+
+    private void reservePorts(PeerSetup peers) {
+        peers.reservePorts();
+        clients.reserve(config.clients(), adapters);
+        metricsPorts.reserve(config.clients().metricsUrls());
+    }
+
+    private record Certificates(
+            @Nullable Tls clients,
+            @Nullable Tls metrics,
+            @Nullable PeerTls peers) {}
+
+    /** A wrong certificate is reported before a port in use, as in etcd, unless loading writes a self-signed one. */
+    private Certificates loadCertificatesAndReservePorts(PeerSetup peers) {
+        boolean writes = config.clients().tls().auto() || config.peers().tls().auto();
+        if (writes) {
+            reservePorts(peers);
+        }
+        TlsSetup setup = new TlsSetup(config, clock, adapters);
+        Certificates certificates = new Certificates(setup.forClients(), setup.forMetrics(), setup.forPeers());
+        if (!writes) {
+            reservePorts(peers);
+        }
+        parts.own(setup.monitor(metrics, lifecycle));
+        return certificates;
+    }
+
+    /** Ports, certificates and keys come first, so that a wrong setting leaves no data and reaches no peer. */
+    void run(StartWaits waits) {
+        PeerSetup peers = new PeerSetup(config, adapters, peerPorts);
+        Certificates certificates = loadCertificatesAndReservePorts(peers);
+        PeerTls peerTls = certificates.peers();
+        Threads threads = parts.own(new Threads(lifecycle));
+        Credentials credentials = CredentialSetup.load(config.service().auth(), threads.passwords(), adapters);
+        CredentialSetup.warnAboutTokens(config);
+        steps.completed("load certificates and reserve ports");
+        RemoteMembers remote = peers.remoteMembers(peerTls, waits);
+        Actions actions = new Actions(metrics, config.cluster().autopilot().enabled() ? openAuditLog(threads) : null);
+        AutopilotSetup autopilot = new AutopilotSetup(config, adapters, v2, clock, steps, actions);
+        autopilot.findCluster(remote, threads, waits, id -> {
+            peerPorts.close();
+            return peers.open(new ClusterBootstrap.Identity(id, 0), peerTls, PeerObserver.NONE);
+        });
+        StoredMember stored = openStorage(() -> autopilot.cluster(remote));
+        steps.completed("open storage and read log");
+        parts.own(threads); // again, to be closed before the storage that its tasks read
+        SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
+        if (format == null && peers.hasTransport()) {
+            LOG.warn("this member cannot send or receive a snapshot, which a new or lagging member needs:"
+                    + " add quorate-storage-bbolt");
+        }
+        MemberAssembly.Ports ports = new MemberAssembly.Ports(
+                new Environment(
+                        clock,
+                        metrics,
+                        threads.timer(),
+                        threads.pools(),
+                        format,
+                        credentials,
+                        actions.audit() == null ? openAuditLog(threads) : actions.audit(),
+                        lifecycle,
+                        memory),
+                stored.engine(),
+                parts.own(stored.receivedSnapshots(format)),
+                openPeerTransport(peers, stored.identity(), peerTls),
+                threads.ticks(),
+                electionRandom(stored.identity()),
+                (name, work) -> Workers.THREADS.make(name, lifecycle.guard(work)));
+        MemberBackups backups = MemberBackups.of(
+                config,
+                stored.identity().memberId(),
+                ports.peers().calls(),
+                ports.environment(),
+                task -> threads.start("quorate-backup", task));
+        steps.completed("open peer transport");
+        MemberAssembly assembly = restore(stored, ports);
+        Member restored = assembly.member();
+        steps.completed("restore member");
+        autopilot.attach(stored.identity(), restored, ports.peers(), lifecycle);
+        RaftBootstrap start = prepareLog(stored, restored, autopilot.founders(), ports.peers(), peers.hasTransport());
+        if (stored.hasLog() && config.maintenance().corruption().atStart()) {
+            RestoredHashes.check(stored, restored, remote);
+            steps.completed("check for corruption");
+        }
+        Set<Long> asked =
+                autopilot.founders().isEmpty() ? start.membersBeforeFirstElection() : Set.of(); // a random id is new
+        RaftNode node = join(stored, start, asked, assembly, ports, threads, actions);
+        if (backups != null) {
+            backups.start(restored, node, ports.environment());
+            parts.own(backups);
+        }
+        steps.completed("start Raft");
+        openMetricsPorts(restored, certificates.metrics());
+        Supplier<CompletableFuture<?>> publication = autopilot.publication(restored);
+        threads.start("quorate-boot", () -> serve(restored, publication, stored.identity(), certificates.clients()));
+    }
+
+    private MemberAssembly restore(StoredMember stored, MemberAssembly.Ports ports) {
+        ClusterBootstrap.Identity identity = stored.identity();
+        MemberAssembly assembly = MemberAssembly.restore(
+                new MemberSettings(identity.clusterId(), identity.memberId(), config), ports, stored.indexFile());
+        member = assembly.member();
+        parts.own(() -> {
+            if (!failure.isDone()) {
+                assembly.member().saveIndex();
+            }
+        });
+        return assembly;
+    }
+
+    private StoredMember openStorage(Supplier<ClusterBootstrap> cluster) {
+        StorageConfig storage = config.storage();
+        EngineContext context =
+                new EngineContext(storage.commits().withSync(!storage.unsafeNoSync()), clock, metrics, memory);
+        return StoredMember.open(config, v2, cluster, StorageEngines.named(storage.engine(), adapters), context, parts);
+    }
+
+    private @Nullable AuditLog openAuditLog(Threads threads) {
+        String target = config.service().auth().auditLog();
+        if (target.isEmpty()) {
+            return null;
+        }
+        try {
+            AuditLog log = AuditLog.open(target, clock, metrics, memory.share(MemoryBudget.Use.CACHES));
+            AutoCloseable writer = threads.start("quorate-audit", log);
+            parts.own(() -> {
+                log.stop();
+                writer.close();
+            });
+            return log;
+        } catch (IOException e) {
+            throw new BootException("cannot open the audit log: " + FailureText.of(e), e);
+        }
+    }
+
+    private void openMetricsPorts(Member restored, @Nullable Tls tls) {
+        List<String> urls = config.clients().metricsUrls();
+        if (urls.isEmpty()) {
+            return;
+        }
+        SocketFiles.removeStale(urls);
+        MetricsEndpoint endpoint = adapters.first(MetricsEndpoint.class)
+                .orElseThrow(() -> new BootException(
+                        "no endpoint for metrics is on the class path: add quorate-transport-vertx-http"));
+        metricsPorts.close();
+        try {
+            parts.own(endpoint.start(urls, tls, restored.services(), metrics));
+        } catch (IOException e) {
+            throw new BootException(FailureText.withRemedy(e), e);
+        }
+        steps.completed("open metrics ports");
+    }
+
+    private Peers openPeerTransport(PeerSetup setup, ClusterBootstrap.Identity identity, @Nullable PeerTls tls) {
+        Peers peers = setup.open(
+                identity,
+                tls,
+                setup.hasTransport() ? new PeerMetrics(metrics, identity.memberId()) : PeerObserver.NONE);
+        parts.own(peers.transport());
+        return peers;
+    }
+
+    private dev.quorate.raft.spi.Random electionRandom(ClusterBootstrap.Identity identity) {
+        long seed = identity.memberId() ^ clock.monotonicNanos();
+        LOG.atDebug().addKeyValue("seed", seed).log("randomizing election timeouts");
+        return new Random(seed)::nextInt;
+    }
+
+    private RaftBootstrap prepareLog(
+            StoredMember stored,
+            Member restored,
+            List<dev.quorate.api.model.Member> founders,
+            Peers peers,
+            boolean reachable) {
+        Membership membership = Membership.restore(stored.engine());
+        RaftBootstrap start = stored.raftBootstrap(
+                        restored.restoredIndex(), restored.stateMachine().confState())
+                .completedWith(founders);
+        List<dev.quorate.api.model.Member> others = stored.initialPeers(membership.members());
+        if (!reachable && !others.isEmpty()) {
+            throw new BootException("no other member can be reached: "
+                    + (config.peers().listenUrls().isEmpty()
+                            ? "no URL to listen on for peers was given"
+                            : "no peer transport is on the class path"
+                                    + PeerTransports.remedy(config.peers().transport())));
+        }
+        restored.reportAsStarted(Admission.startedWithoutMark(membership, start.log()));
+        others.forEach(other -> peers.transport().addPeer(other.id(), other.peerUrls()));
+        LOG.atInfo()
+                .addKeyValue(
+                        "local-member-id", Long.toHexString(stored.identity().memberId()))
+                .addKeyValue("cluster-id", Long.toHexString(stored.identity().clusterId()))
+                .addKeyValue("commit-index", start.log().state().commit())
+                .log(stored.hasLog() ? "restarting local member" : "starting local member");
+        return start;
+    }
+
+    private RaftNode join(
+            StoredMember stored,
+            RaftBootstrap start,
+            Set<Long> asked,
+            MemberAssembly assembly,
+            MemberAssembly.Ports ports,
+            Threads threads,
+            Actions actions) {
+        Member restored = assembly.member();
+        Volume volume = adapters.passed(Volume.class).orElseGet(stored::volume);
+        SpaceCare care = new SpaceCare(
+                restored, volume, actions, clock, threads, ports.peers().calls());
+        RaftNode node = startRaft(stored, volume, start, asked, assembly, ports, threads);
+        restored.join(node);
+        restored.requireForReadiness(clients::areOpen);
+        restored.stallDetector().watch("raft_ticks", threads.ticks());
+        parts.own(restored::stop);
+        parts.own(care::stop);
+        space = care;
+        if (config.cluster().autopilot().enabled()) {
+            care.start(ready::isDone);
+        }
+        return node;
+    }
+
+    Optional<HistoryLimit> careForSpace() {
+        return Optional.ofNullable(space).flatMap(care -> care.start(ready::isDone));
+    }
+
+    private RaftNode startRaft(
+            StoredMember stored,
+            Volume volume,
+            RaftBootstrap start,
+            Set<Long> asked,
+            MemberAssembly assembly,
+            MemberAssembly.Ports ports,
+            Threads threads) {
+        Member restored = assembly.member();
+        parts.own(clients); // closed after the Raft node, which fails pending calls: clients then get an error
+        AutoCloseable dispatcher = threads.start("quorate-watch", restored.watchDispatcher());
+        parts.own(() -> {
+            restored.stop(); // redundant unless the start failed before the member joined its Raft node
+            dispatcher.close();
+        });
+        try {
+            RaftLog log = parts.own(stored.openLog(restored, volume.segmentBytes(), clock, metrics));
+            if (!start.bootstrap().isEmpty()) {
+                log.append(start.bootstrap(), start.log().state());
+            }
+            V2Filter state = new V2Filter(restored.stateMachine(), v2.mayBeDiscarded(), lifecycle);
+            peerPorts.close();
+            CompletableFuture<Void> admission = Admission.await(
+                    stored.identity().memberId(),
+                    asked,
+                    config.peers().advertiseUrls(),
+                    ports.peers(),
+                    ports.environment());
+            LogLimits limits = volume.fit(StoredMember.logLimits(config, memory));
+            return parts.own(assembly.startRaft(start.log(), log, limits, state, admission));
+        } catch (IOException e) {
+            throw new BootException(FailureText.withRemedy(e), e);
+        }
+    }
+
+    /** Opens the client ports when the member has joined its cluster. Runs on a thread of its own. */
+    private void serve(
+            Member restored,
+            Supplier<CompletableFuture<?>> publication,
+            ClusterBootstrap.Identity identity,
+            @Nullable Tls tls) {
+        try {
+            CompletableFuture<Object> joined = CompletableFuture.anyOf(publication.get(), failure, ready);
+            clients.prepare(restored.services(), listenerSettings(tls), metrics, lifecycle, restored.stallDetector());
+            joined.join();
+            if (failure.isDone()) {
+                return;
+            }
+            clients.checkOpen(); // a member that is closed stops publishing itself
+            steps.completed("join cluster");
+            LOG.atInfo()
+                    .addKeyValue("local-member-id", Long.toHexString(identity.memberId()))
+                    .addKeyValue(
+                            "local-member-attributes",
+                            "{Name:" + config.name() + " ClientURLs:"
+                                    + config.clients().publishedUrls() + "}")
+                    .addKeyValue("cluster-id", Long.toHexString(identity.clusterId()))
+                    .log("published local member to cluster through raft");
+            SocketFiles.removeStale(config.clients().listenUrls());
+            SocketFiles.removeStale(config.clients().httpSettings().urls());
+            clients.listen();
+            steps.completed("open client ports");
+            if (publishesPortZero()) {
+                CompletableFuture.anyOf(restored.publish(clients.urls()), ready).join();
+                clients.checkOpen();
+            }
+            ready.complete(null);
+        } catch (RuntimeException e) {
+            ready.completeExceptionally(LibraryConflict.explained(e));
+        }
+    }
+
+    private boolean publishesPortZero() {
+        return config.clients().advertiseUrls().isEmpty()
+                && config.clients().listenUrls().stream()
+                        .map(MemberUrl::parse)
+                        .anyMatch(url -> !url.isUnix() && url.port() == 0);
+    }
+
+    private ListenerSettings listenerSettings(@Nullable Tls tls) {
+        MonitoringConfig monitoring = config.maintenance().monitoring();
+        return new ListenerSettings(
+                config.clients().listenUrls(),
+                config.clients().httpSettings(),
+                tls,
+                config.clients().tls().settings().rules().clientsRequired(),
+                config.service().requestBytesMax(),
+                config.clients().concurrentStreamsMax(),
+                config.clients().keepAlive(),
+                new CallMonitoring(
+                        monitoring.slowCall(),
+                        monitoring.callHistograms(),
+                        clock,
+                        adapters.passed(CallTracer.class).orElse(null)),
+                config.peers().sockets().reusePort());
+    }
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.model.EtcdVersion;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.raft.spi.PeerIdentity;
+import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerSockets;
+import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.raft.spi.PeerTransportProvider;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.SocketConfig;
+import dev.quorate.server.runtime.StartWaits;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Reserves the peer ports of a member, and opens its peer transport on them. */
+final class PeerSetup {
+    /** Lowest cluster version that this member can join. */
+    private static final String MIN_CLUSTER_VERSION = "3.0.0";
+
+    private final MemberConfig config;
+    private final Adapters adapters;
+    private final ReservedPorts ports;
+    private final @Nullable PeerTransportProvider provider;
+
+    PeerSetup(MemberConfig config, Adapters adapters, ReservedPorts ports) {
+        this.config = config;
+        this.adapters = adapters;
+        this.ports = ports;
+        provider = config.peers().listenUrls().isEmpty()
+                ? null
+                : PeerTransports.named(config.peers().transport(), adapters).orElse(null);
+    }
+
+    boolean hasTransport() {
+        return provider != null;
+    }
+
+    void reservePorts() {
+        if (provider != null && provider.listensOnSockets()) {
+            ports.reserve(config.peers().listenUrls());
+        }
+    }
+
+    RemoteMembers remoteMembers(@Nullable PeerTls tls, StartWaits waits) {
+        long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis());
+        return new RemoteMembers(provider, tls, sockets(), requestNanos, adapters, waits);
+    }
+
+    /** Opens a transport that does not listen yet. The caller closes it. */
+    Peers open(ClusterBootstrap.Identity identity, @Nullable PeerTls tls, PeerObserver observer) {
+        SocketFiles.removeStale(config.peers().listenUrls());
+        if (provider == null) {
+            return Member.noPeers();
+        }
+        return provider.open(
+                new PeerSettings(
+                        new PeerIdentity(
+                                identity.memberId(),
+                                identity.clusterId(),
+                                config.peers().advertiseUrls(),
+                                EtcdVersion.SERVER,
+                                MIN_CLUSTER_VERSION),
+                        config.peers().listenUrls(),
+                        tls,
+                        TimeUnit.MILLISECONDS.toNanos(1_000 + config.consensus().electionMillis()),
+                        config.service().requestBytesMax(),
+                        sockets()),
+                observer);
+    }
+
+    private PeerSockets sockets() {
+        SocketConfig sockets = config.peers().sockets();
+        return new PeerSockets(
+                sockets.reusePort(),
+                sockets.readTimeout().toNanos(),
+                sockets.writeTimeout().toNanos(),
+                sockets.localAddress());
+    }
+}
