@@ -132,6 +132,25 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     long sizeOnDisk();
 
     /**
+     * Returns the free disk space that the engine needs without any further write: for the batches that it holds in
+     * memory, for their journal, and for merges in the background. The owner does not count it as free. Cheap.
+     *
+     * @return size in bytes; 0 by default
+     */
+    default long diskBytesNeeded() {
+        return 0;
+    }
+
+    /**
+     * Returns the approximate size of the live rows without compression, as in a snapshot. Cheap.
+     *
+     * @return size in bytes; {@link #sizeInUse()} by default
+     */
+    default long uncompressedSize() {
+        return sizeInUse();
+    }
+
+    /**
      * Releases the space of deleted rows. May take long; reads and writes continue.
      *
      * @throws StorageException if the storage fails

@@ -485,9 +485,18 @@ final class BboltEngine implements StorageEngine {
     public long sizeOnDisk() {
         checkOpen();
         View now = view;
-        PendingChanges earlier = now.committing();
         Meta meta = now.version().meta();
-        return meta.pages() * meta.pageBytes() + now.pending().bytes() + (earlier == null ? 0 : earlier.bytes());
+        return meta.pages() * meta.pageBytes() + uncommittedBytes(now);
+    }
+
+    @Override
+    public long diskBytesNeeded() {
+        return uncommittedBytes(view);
+    }
+
+    private static long uncommittedBytes(View view) {
+        PendingChanges earlier = view.committing();
+        return view.pending().bytes() + (earlier == null ? 0 : earlier.bytes());
     }
 
     @Override

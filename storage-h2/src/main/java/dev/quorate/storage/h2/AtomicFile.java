@@ -79,6 +79,9 @@ final class AtomicFile extends FileBase {
             journal = opened;
             if (opened != null) {
                 recover(opened);
+                if (!readOnly && opened.size() > HEAD) {
+                    reset(opened); // the journal of an interrupted sync may take the last space of the disk
+                }
             }
         }
         return held;

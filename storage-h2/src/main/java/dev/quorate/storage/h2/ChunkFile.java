@@ -2,6 +2,7 @@
 package dev.quorate.storage.h2;
 
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.SingleFileStore;
 
@@ -9,6 +10,9 @@ import org.h2.mvstore.SingleFileStore;
  * MVStore's file, in which each commit is one chunk. A single live page keeps its whole chunk, so the live pages of
  * sparse chunks must be written again. MVStore does that only in its background thread, which also commits and
  * therefore does not run.
+ *
+ * <p>Each byte of a commit is written twice, to the journal and to the file. So commits and the steps of a
+ * defragmentation become smaller as the disk fills.
  */
 final class ChunkFile extends SingleFileStore {
     /** Sparse chunks are rewritten while less than this share of all chunks is live. */
@@ -19,14 +23,38 @@ final class ChunkFile extends SingleFileStore {
 
     private static final int REWRITE_BYTES_MIN = 4 << 20;
     private static final int REWRITE_BYTES_MAX = 64 << 20;
+    private static final int STEP_BYTES_MIN = 64 << 10;
+
+    private final LongSupplier freeBytes;
 
     /** Most bytes to rewrite in one commit, which holds each of them on the heap several times. */
     private final int rewriteBytesMax;
 
-    ChunkFile(H2Limits limits) {
+    /** @param freeBytes returns the free space of the disk */
+    ChunkFile(H2Limits limits, LongSupplier freeBytes) {
         super(Map.of("cacheSize", limits.cacheMegabytes()));
+        this.freeBytes = freeBytes;
         rewriteBytesMax = (int) Math.max(REWRITE_BYTES_MIN, Math.min(REWRITE_BYTES_MAX, limits.unsavedBytesMax()));
         setRetentionTime(0); // the delay protects against reordered writes, which an AtomicFile does not have
+    }
+
+    /** Returns the size of the changes that may wait for a commit: the WAL and the previous commit need space too. */
+    long commitBytesMax() {
+        return fit(Long.MAX_VALUE, 8);
+    }
+
+    private long fit(long bytes, int partsOfFreeSpace) {
+        return Math.min(bytes, Math.max(STEP_BYTES_MIN, freeBytes.getAsLong() / partsOfFreeSpace));
+    }
+
+    @Override
+    public boolean compact(int fillPercent, int bytes) {
+        return super.compact(fillPercent, (int) fit(bytes, 4));
+    }
+
+    @Override
+    public void compactMoveChunks(int fillPercent, long bytes, MVStore store) {
+        super.compactMoveChunks(fillPercent, fit(bytes, 3), store);
     }
 
     /** Closes the file after a failed attempt to open the store. */
@@ -47,10 +75,11 @@ final class ChunkFile extends SingleFileStore {
             return;
         }
         store.executeFilestoreOperation(() -> {
-            int bytes = Math.min(rewriteBytesMax, Math.max(REWRITE_BYTES_MIN, store.getUnsavedMemory()));
-            while (!rewriteChunks(bytes, SPARSE_PERCENT) && bytes < rewriteBytesMax) {
+            int bytesMax = (int) fit(rewriteBytesMax, 6);
+            int bytes = Math.min(bytesMax, Math.max(REWRITE_BYTES_MIN, store.getUnsavedMemory()));
+            while (!rewriteChunks(bytes, SPARSE_PERCENT) && bytes < bytesMax) {
                 // MVStore skips a chunk with more live bytes than the limit.
-                bytes = Math.min(rewriteBytesMax, 2 * bytes);
+                bytes = Math.min(bytesMax, 2 * bytes);
             }
         });
     }

@@ -9,6 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -16,6 +17,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
@@ -66,7 +68,12 @@ public final class H2EngineProvider implements StorageEngineProvider {
     public StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
         H2Limits limits = H2Limits.of(context.memory());
         context.memory().share(MemoryBudget.Use.CACHES).take(limits.totalBytes());
-        return open(SCHEMES, directory, buckets, false, limits);
+        return open(SCHEMES, directory, buckets, false, limits, () -> freeBytes(directory));
+    }
+
+    private static long freeBytes(Path directory) {
+        File folder = new File(directory.toString());
+        return folder.getTotalSpace() > 0 ? folder.getUsableSpace() : Long.MAX_VALUE;
     }
 
     @Override
@@ -75,11 +82,11 @@ public final class H2EngineProvider implements StorageEngineProvider {
     }
 
     static StorageEngine open(String scheme, Path directory, List<Bucket> buckets, boolean readOnly) {
-        return open(scheme, directory, buckets, readOnly, H2Limits.ofJvm());
+        return open(scheme, directory, buckets, readOnly, H2Limits.ofJvm(), () -> Long.MAX_VALUE);
     }
 
-    private static StorageEngine open(
-            String scheme, Path directory, List<Bucket> buckets, boolean readOnly, H2Limits limits) {
+    static StorageEngine open(
+            String scheme, Path directory, List<Bucket> buckets, boolean readOnly, H2Limits limits, LongSupplier free) {
         Path file = directory.resolve(FILE);
         String name = scheme + file.toAbsolutePath();
         FilePath path = FilePath.get(name);
@@ -88,7 +95,7 @@ public final class H2EngineProvider implements StorageEngineProvider {
                     "cannot open the store " + file + (readOnly ? ": it does not exist" : ": it is not writable"),
                     null);
         }
-        ChunkFile chunks = new ChunkFile(limits);
+        ChunkFile chunks = new ChunkFile(limits, free);
         MVStore store = null;
         try {
             chunks.open(name, readOnly, null);

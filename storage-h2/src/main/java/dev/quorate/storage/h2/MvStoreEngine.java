@@ -65,6 +65,8 @@ final class MvStoreEngine implements StorageEngine {
     private long mark; // guarded by writing
     private volatile Bytes stamp = Bytes.EMPTY; // replaced under writing
     private volatile long durableMark;
+    private volatile long commitBytesMax; // unsaved bytes at which a write waits for a commit
+    private volatile long unsyncedBytes; // of the commit in progress
     private volatile @Nullable RuntimeException failure;
     private volatile boolean closed;
 
@@ -89,10 +91,16 @@ final class MvStoreEngine implements StorageEngine {
         if (file != null) {
             store.sync(); // fails if MVStore skipped damaged chunks while it searched for the newest version
         }
+        limitCommits();
         committer = file == null || store.isReadOnly() ? null : new Committer(this, unsavedBytesMax / 4);
         if (committer != null) {
             committer.start();
         }
+    }
+
+    private void limitCommits() {
+        long fitting = store.getFileStore() instanceof ChunkFile chunks ? chunks.commitBytesMax() : Long.MAX_VALUE;
+        commitBytesMax = Math.min(unsavedBytesMax, fitting);
     }
 
     private MVMap<byte[], byte[]> open(String name) {
@@ -144,8 +152,8 @@ final class MvStoreEngine implements StorageEngine {
         Committer background = committer;
         if (background != null) {
             background.wrote(batch.sizeBytes());
-            if (store.getUnsavedMemory() > unsavedBytesMax) {
-                flush(); // the disk is slower than the writer
+            if (store.getUnsavedMemory() > commitBytesMax) {
+                flush(); // the disk is slower than the writer, or nearly full
             }
         }
     }
@@ -239,6 +247,7 @@ final class MvStoreEngine implements StorageEngine {
                     if (store.getFileStore() instanceof ChunkFile chunks) {
                         chunks.rewriteSparseChunks(store);
                     }
+                    unsyncedBytes = store.getUnsavedMemory();
                     store.commit();
                 }
                 return mark;
@@ -257,6 +266,8 @@ final class MvStoreEngine implements StorageEngine {
             throw failed("cannot sync", e);
         }
         durableMark = reached;
+        unsyncedBytes = 0;
+        limitCommits();
     }
 
     @Override
@@ -377,6 +388,12 @@ final class MvStoreEngine implements StorageEngine {
     public long sizeOnDisk() {
         checkOpen();
         return file == null ? liveBytes.get() : store.getFileStore().size() + store.getUnsavedMemory();
+    }
+
+    /** Changes are written to the journal, and then to the file. */
+    @Override
+    public long diskBytesNeeded() {
+        return file == null ? 0 : 2 * (store.getUnsavedMemory() + unsyncedBytes);
     }
 
     @Override

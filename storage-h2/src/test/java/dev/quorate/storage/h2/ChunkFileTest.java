@@ -17,7 +17,7 @@ class ChunkFileTest {
 
     /** Returns the bytes that are rewritten of a chunk in which 12 of 36 large values are live. */
     private int rewrittenBytes(long limitBytes) {
-        ChunkFile chunks = new ChunkFile(new H2Limits(1, limitBytes));
+        ChunkFile chunks = new ChunkFile(new H2Limits(1, limitBytes), () -> Long.MAX_VALUE);
         chunks.open(folder.resolve("store" + limitBytes).toString(), false, null);
         MVStore store = new MVStore.Builder()
                 .adoptFileStore(chunks)

@@ -21,6 +21,7 @@ final class CrashDisk {
     private final Map<String, Content> files = new TreeMap<>();
     private final Random random;
     private long operationsLeft = Long.MAX_VALUE;
+    private long capacityBytes = Long.MAX_VALUE;
     private boolean syncing = true;
 
     /** A write, or a truncation if there is no data. */
@@ -66,6 +67,15 @@ final class CrashDisk {
 
     synchronized void losePowerAfter(long operations) {
         operationsLeft = operations;
+    }
+
+    synchronized void setCapacity(long bytes) {
+        capacityBytes = bytes;
+    }
+
+    synchronized long freeBytes() {
+        return capacityBytes
+                - files.values().stream().mapToLong(file -> file.visible.size).sum();
     }
 
     /** Makes all later syncs do nothing. */
@@ -133,6 +143,9 @@ final class CrashDisk {
 
     synchronized int write(String name, ByteBuffer source, long at) throws IOException {
         operation();
+        if (at + source.remaining() - size(name) > freeBytes()) {
+            throw new IOException("No space left on device");
+        }
         byte[] data = new byte[source.remaining()];
         source.get(data);
         if (data.length > 0) {

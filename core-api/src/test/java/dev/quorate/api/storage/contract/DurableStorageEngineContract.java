@@ -62,6 +62,16 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         assertThat(BATCHES.check(engine)).isEqualTo(400);
     }
 
+    @Test
+    void reportsTheSizeOfItsRowsWithoutCompression() {
+        for (int row = 0; row < 100; row++) {
+            Bytes zeroes = Bytes.wrap(new byte[10_000]);
+            engine.write(new WriteBatch().put(NumberedBatches.ROWS, Bytes.utf8("row" + row), zeroes), row + 1);
+        }
+        engine.flush();
+        assertThat(engine.uncompressedSize()).isBetween(900_000L, 2_000_000L);
+    }
+
     /** Old revisions of keys are rows that were written together and are deleted together. */
     @Test
     void compactionReturnsTheSpaceOfDeletedRows() {
