@@ -92,6 +92,7 @@ test('the view of the cluster', async (t) => {
       [/^51 % of the syncs took over 0.128 s/, (n) => syncs(100, 50 + n, 0)],
       [/^1 % of the syncs took over 0.512 s/, (n) => syncs(1000, 20, 10 + n)],
       [/^100 % of the syncs/, (n) => syncs(4 + n, 4 + n, 4 + n)],
+      [/^The volume lacks 1 MiB/, (n) => [['quorate_disk_replacement_missing_bytes', n, {}, true]]],
       [/^A backup is overdue/, (n) => [['quorate_backup_overdue', n, {}, true]]],
       [/^This member cannot write to its backup/, (n) => [['quorate_backup_directory_unusable', n, {}, true]]],
       [/^The certificate CN=a in a.crt is valid only until Fri, 02 Jan 1970/, (n) => [['quorate_certificate_expiry_timestamp_seconds', 86400, certificate, true],

@@ -7,6 +7,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.schema.Command;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 
@@ -28,6 +29,7 @@ public final class Quota {
 
     private final long limitBytes;
     private final LongSupplier sizeOnDisk;
+    private final BooleanSupplier exempt;
     private final AtomicLong admitted = new AtomicLong();
     private volatile long sampled = Long.MAX_VALUE; // forces a sample at the first request
 
@@ -36,8 +38,10 @@ public final class Quota {
      *
      * @param configuredBytes configured quota: 0 for the default, negative for no limit
      * @param sizeOnDisk returns the size of the engine in bytes
+     * @param exempt returns whether requests pass although they exceed the quota
      */
-    public Quota(long configuredBytes, LongSupplier sizeOnDisk) {
+    public Quota(long configuredBytes, LongSupplier sizeOnDisk, BooleanSupplier exempt) {
+        this.exempt = exempt;
         this.limitBytes = configuredBytes == 0 ? DEFAULT_BYTES : configuredBytes;
         this.sizeOnDisk = sizeOnDisk;
     }
@@ -53,7 +57,7 @@ public final class Quota {
             return true;
         }
         long since = admitted.addAndGet(costBytes);
-        return isFarFromLimit(since) || sample() + costBytes < limitBytes;
+        return isFarFromLimit(since) || exempt.getAsBoolean() || sample() + costBytes < limitBytes;
     }
 
     /**
@@ -64,6 +68,7 @@ public final class Quota {
         return limitBytes < 0
                 || costBytes == 0
                 || isFarFromLimit(admitted.get() + costBytes)
+                || exempt.getAsBoolean()
                 || sample() + costBytes < limitBytes;
     }
 

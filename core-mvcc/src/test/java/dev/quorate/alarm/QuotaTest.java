@@ -24,7 +24,7 @@ class QuotaTest {
     }
 
     private Quota quota(long configuredBytes) {
-        return new Quota(configuredBytes, this::readSize);
+        return new Quota(configuredBytes, this::readSize, () -> false);
     }
 
     @Test

@@ -96,6 +96,15 @@ record MemberChecks(String name, Findings findings) {
     }
 
     private void disk(Samples metrics) {
+        double missing = metrics.value("quorate_disk_replacement_missing_bytes");
+        if (missing > 0) {
+            findings.problem(
+                    Check.DISK,
+                    name,
+                    "its volume lacks " + (long) Math.ceil(missing / (1 << 20))
+                            + " MiB for the two copies of the store that a replacement needs",
+                    "enlarge the volume, or delete keys or other files");
+        }
         double all = metrics.value("etcd_disk_wal_fsync_duration_seconds_count");
         for (double[] limit : new double[][] {{VERY_SLOW_SECONDS, VERY_SLOW_SHARE}, {SLOW_SECONDS, SLOW_SHARE}}) {
             double slow = all - metrics.value("etcd_disk_wal_fsync_duration_seconds_bucket", String.valueOf(limit[0]));

@@ -107,7 +107,8 @@ class DiagnosisTest {
         int disk = fault(Check.DISK, id);
         long[][] syncs = {{1000, 500 + disk, 10}, {1000, 20, 10 + disk}, {4 + disk, 4 + disk, 4 + disk}
         }; // all, slow, very slow
-        long[] sync = syncs[random.nextInt(syncs.length)];
+        boolean bySpace = random.nextInt(4) == 0;
+        long[] sync = bySpace ? new long[] {1000, 0, 0} : syncs[random.nextInt(syncs.length)];
         int memory = fault(Check.MEMORY, id) == 1 ? 701 : random.nextBoolean() ? 700 : 500;
         int history = fault(Check.HISTORY, id);
         boolean small = history == 0 && memory == 500 && random.nextBoolean(); // so its history does no harm
@@ -118,6 +119,7 @@ class DiagnosisTest {
                 "etcd_server_id{server_id=\"" + id + "\"} 1",
                 "etcd_server_is_leader " + (id == 1 ? 1 : 0),
                 "quorate_follower_lag_entries{To=\"" + members.size() + "\"} " + (id == 1 ? "5000" : "NaN"),
+                "quorate_disk_replacement_missing_bytes " + (bySpace ? disk : 0),
                 "quorate_backup_overdue " + (id == 1 ? fault(Check.BACKUP, id) : 0),
                 "quorate_memory_used_bytes{share=\"requests\"} 1e+06",
                 "quorate_memory_used_bytes{share=\"keys\"} " + memory,

@@ -100,6 +100,11 @@ public final class KeyMemory {
         return enforced && full ? Optional.of(FULL) : Optional.empty();
     }
 
+    /** Returns whether a key was overwritten or deleted after the compact revision. */
+    public boolean hasSupersededVersions() {
+        return historyBytes > 0;
+    }
+
     private long largeBytesMax() {
         return share.limitBytes() / 8 * 7;
     }

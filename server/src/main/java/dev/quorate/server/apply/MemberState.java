@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param engine the storage engine that persists it
  * @param store keys and their history
- * @param quota limits the size of storage
+ * @param quota limits the size of storage; with the autopilot, only on a voter
  * @param keyMemory limits the key index and the leases
  * @param compactor removes the rows of compacted revisions
  * @param counts counts operations on keys
@@ -94,10 +94,12 @@ public record MemberState(
         long quotaBytes = onHeap && settings.quotaBytes() == 0
                 ? Math.min(Quota.DEFAULT_BYTES, KeyMemory.rowBytesMax(budget.share(MemoryBudget.Use.KEYS)))
                 : settings.quotaBytes();
+        Membership membership = restoreMembership(engine);
+        boolean autopilot = settings.config().cluster().autopilot().enabled();
         return new MemberState(
                 engine,
                 store,
-                new Quota(quotaBytes, engine::sizeOnDisk),
+                new Quota(quotaBytes, engine::sizeOnDisk, () -> autopilot && !membership.isVoter(settings.memberId())),
                 new KeyMemory(store, lessor, onHeap ? engine::sizeOnDisk : () -> 0, quotaBytes >= 0, budget),
                 new Compactor(
                         store.writer(),
@@ -115,7 +117,7 @@ public record MemberState(
                 new AtomicInteger(),
                 saved,
                 lessor,
-                restoreMembership(engine),
+                membership,
                 new AlarmStore(storedAlarms(engine)),
                 restoreAuth(engine, settings.auth()));
     }

@@ -40,7 +40,7 @@ import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import dev.quorate.server.space.HistoryLimit;
-import dev.quorate.server.space.SpaceCare;
+import dev.quorate.server.space.SpaceReclaimer;
 import dev.quorate.server.space.Volume;
 import java.io.IOException;
 import java.util.List;
@@ -75,7 +75,7 @@ final class MemberStartup {
     private final ReservedPorts peerPorts;
     private final ReservedPorts metricsPorts;
     private volatile @Nullable Member member;
-    private volatile @Nullable SpaceCare space;
+    private volatile Supplier<Optional<HistoryLimit>> space = Optional::empty;
 
     MemberStartup(
             MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, MemberLifecycle lifecycle) {
@@ -323,23 +323,28 @@ final class MemberStartup {
             Actions actions) {
         Member restored = assembly.member();
         Volume volume = adapters.passed(Volume.class).orElseGet(stored::volume);
-        SpaceCare care = new SpaceCare(
-                restored, volume, actions, clock, threads, ports.peers().calls());
+        SpaceReclaimer reclaimer = new SpaceReclaimer(
+                restored,
+                volume,
+                actions,
+                ports.environment(),
+                ports.received(),
+                ports.peers().calls());
         RaftNode node = startRaft(stored, volume, start, asked, assembly, ports, threads);
         restored.join(node);
         restored.requireForReadiness(clients::areOpen);
         restored.stallDetector().watch("raft_ticks", threads.ticks());
         parts.own(restored::stop);
-        parts.own(care::stop);
-        space = care;
+        parts.own(reclaimer::stop);
+        space = () -> reclaimer.start(ready::isDone, threads);
         if (config.cluster().autopilot().enabled()) {
-            care.start(ready::isDone);
+            reclaimer.start(ready::isDone, threads);
         }
         return node;
     }
 
-    Optional<HistoryLimit> careForSpace() {
-        return Optional.ofNullable(space).flatMap(care -> care.start(ready::isDone));
+    Optional<HistoryLimit> reclaimSpace() {
+        return space.get();
     }
 
     private RaftNode startRaft(

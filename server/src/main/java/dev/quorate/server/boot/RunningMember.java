@@ -170,10 +170,10 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
-    /** Starts the care of space, unless the autopilot has. Returns the limit of the history, if there is one. */
+    /** Starts space management, unless the autopilot has. Returns the limit of the history, if there is one. */
     @API(status = API.Status.INTERNAL)
-    public Optional<HistoryLimit> careForSpace() {
-        return startup.careForSpace();
+    public Optional<HistoryLimit> reclaimSpace() {
+        return startup.reclaimSpace();
     }
 
     /**

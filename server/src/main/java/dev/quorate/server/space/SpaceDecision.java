@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
-import dev.quorate.server.space.Usage.Work;
+import dev.quorate.server.space.SpaceUsage.Work;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -25,19 +25,19 @@ record SpaceDecision(Step step, long memberId) {
     /**
      * Decides without side effects.
      *
-     * @param members all members in contact by their id, with the leader
+     * @param members all reachable voters by their id, with the leader
      * @param alarm whether {@code NOSPACE} is active
      */
-    static SpaceDecision of(SortedMap<Long, Usage> members, long leaderId, boolean alarm) {
+    static SpaceDecision of(SortedMap<Long, SpaceUsage> members, long leaderId, boolean alarm) {
         if (members.values().stream().anyMatch(usage -> usage.work() == Work.DEFRAGMENTING)) {
             return new SpaceDecision(Step.WAIT, 0);
         }
-        for (Map.Entry<Long, Usage> member : members.entrySet()) {
+        for (Map.Entry<Long, SpaceUsage> member : members.entrySet()) {
             if (member.getKey() != leaderId && isDue(member.getValue(), alarm)) {
                 return new SpaceDecision(Step.DEFRAGMENT, member.getKey());
             }
         }
-        Usage leader = Objects.requireNonNull(members.get(leaderId));
+        SpaceUsage leader = Objects.requireNonNull(members.get(leaderId));
         // A member that has not finished the leader's compaction does not know yet what it could free.
         if (members.values().stream()
                 .anyMatch(usage -> usage.work() == Work.COMPACTING || usage.compacted() < leader.compacted())) {
@@ -54,7 +54,7 @@ record SpaceDecision(Step step, long memberId) {
                 .orElse(new SpaceDecision(Step.CLEAR_ALARM, 0));
     }
 
-    static boolean isDue(Usage usage, boolean alarm) {
+    static boolean isDue(SpaceUsage usage, boolean alarm) {
         return usage.work() == Work.NONE && usage.needsDefragmentation(alarm);
     }
 }

@@ -15,6 +15,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,6 +53,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
     private final Path parent; // parent of the directory if it is temporary, otherwise the directory itself
     private final boolean temporary;
     private @Nullable Path folder;
+    private volatile @Nullable SpaceCheck space;
 
     private ReceivedSnapshots(Path parent, boolean temporary, @Nullable SnapshotFormat format) {
         this.parent = parent;
@@ -90,6 +93,24 @@ public final class ReceivedSnapshots implements AutoCloseable {
         Runnable start();
     }
 
+    /** Decides whether a snapshot fits on the disk. Its size is known only when all of it has arrived. */
+    public interface SpaceCheck {
+        /** Called before a transfer. Returns a test of whether a snapshot with that many bytes fits. */
+        LongPredicate measure();
+
+        /**
+         * Called when a snapshot did not fit, after its file was deleted. Returns the failure of the transfer.
+         *
+         * @param temporary whether another snapshot took space during the transfer
+         */
+        IOException reject(long snapshotBytes, boolean temporary);
+    }
+
+    /** Rejects snapshots that do not fit, before they fill the disk and before the log refers to them. */
+    public void checkSpace(SpaceCheck check) {
+        space = check;
+    }
+
     /**
      * Receives a snapshot into a file. Memory use does not depend on its size. The file is durable when this method
      * returns.
@@ -102,9 +123,17 @@ public final class ReceivedSnapshots implements AutoCloseable {
      */
     public void receive(Snapshot snapshot, InputStream state, SyncTimer syncs) throws IOException {
         Path target = path(snapshot.index());
+        boolean besideAnother =
+                files().stream().anyMatch(file -> file.toString().endsWith(".snap.db"));
+        SpaceCheck check = space;
+        LongPredicate fits = check == null ? bytes -> true : check.measure();
         Path incoming = Files.createTempFile(folder(), TEMPORARY_PREFIX, ".db");
         try {
-            long bytes = spool(state, incoming, syncs);
+            long bytes = spool(state, incoming, syncs, fits);
+            if (check != null && !fits.test(bytes)) {
+                Files.delete(incoming);
+                throw check.reject(bytes + state.transferTo(OutputStream.nullOutputStream()), besideAnother);
+            }
             check(incoming, snapshot.mark());
             DurableFiles.replace(incoming, target);
             LOG.atInfo().addKeyValue("path", target).addKeyValue("bytes", bytes).log("saved database snapshot to disk");
@@ -115,11 +144,15 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    private static long spool(InputStream state, Path file, SyncTimer syncs) throws IOException {
+    /** Returns the number of bytes read. Stops as soon as they do not fit. */
+    private static long spool(InputStream state, Path file, SyncTimer syncs, LongPredicate fits) throws IOException {
         long bytes = 0;
         byte[] chunk = new byte[CHUNK_BYTES];
         try (FileChannel target = FileChannel.open(file, StandardOpenOption.WRITE)) {
             for (int read = state.read(chunk); read >= 0; read = state.read(chunk)) {
+                if (!fits.test(bytes + read)) {
+                    return bytes + read;
+                }
                 ByteBuffer rest = ByteBuffer.wrap(chunk, 0, read);
                 while (rest.hasRemaining()) {
                     bytes += target.write(rest);

@@ -63,8 +63,8 @@ class PolicyApplierTest {
                     applied.add(command.kind().label());
                     return null;
                 });
-        PolicyApplier policy =
-                new PolicyApplier(next, alarms, new Quota(quotaBytes, () -> usedBytes), () -> alarmActivated);
+        PolicyApplier policy = new PolicyApplier(
+                next, alarms, new Quota(quotaBytes, () -> usedBytes, () -> false), () -> alarmActivated);
         try {
             policy.apply(
                     command, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));

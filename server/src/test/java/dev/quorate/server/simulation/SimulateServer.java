@@ -20,6 +20,9 @@ public final class SimulateServer {
     }
 
     private static String run(String profile, long seed, int events) {
+        if (profile.equals("space")) {
+            return new SpaceSimulation(seed).run(events);
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);

@@ -30,12 +30,28 @@ class HistoryLimitTest {
     private long quotaBytes = 2048 * MIB;
     private long nanos;
     private final MemoryShare keys = new MemoryShare(9 * MIB);
-    private final HistoryLimit limit = new HistoryLimit(
-            fake(Kv.class, this::compact),
-            fake(Maintenance.class, none -> status()),
-            () -> nanos,
-            keys,
-            (done, reason) -> {});
+    private boolean alone = true;
+    private boolean leads = true;
+    private HistoryLimit limit = start();
+
+    private HistoryLimit start() {
+        HistoryLimit.Host host = new HistoryLimit.Host() {
+            @Override
+            public boolean isAlone() {
+                return alone;
+            }
+
+            @Override
+            public long compactRevision() {
+                return compacted;
+            }
+
+            @Override
+            public void compacted(long done, String reason) {}
+        };
+        return new HistoryLimit(
+                fake(Kv.class, this::compact), fake(Maintenance.class, none -> status()), () -> nanos, keys, host);
+    }
 
     private static <T> T fake(Class<T> port, Function<Object[], Object> answer) {
         return port.cast(Proxy.newProxyInstance(
@@ -51,8 +67,10 @@ class HistoryLimitTest {
 
     private StatusResponse status() {
         ResponseHeader header = ResponseHeader.ofRevision(revision);
+        long leader = leads ? header.memberId() : header.memberId() + 1;
         DowngradeInfo none = new DowngradeInfo(false, "");
-        return new StatusResponse(header, "", sizeBytes, sizeBytes, quotaBytes, 1, 1, 1, 1, List.of(), false, "", none);
+        return new StatusResponse(
+                header, "", sizeBytes, sizeBytes, quotaBytes, leader, 1, 1, 1, List.of(), false, "", none);
     }
 
     /** Adds to the history, and returns the compacted revision after the next check. */
@@ -125,6 +143,38 @@ class HistoryLimitTest {
     @CsvSource({"63, 50000", "64, 1000"})
     void keepsFewerRevisionsOfALargeStoreAtItsStart(long sizeMib, long kept) {
         assertThat(write(100_000, sizeMib * MIB)).isEqualTo(revision - kept);
+    }
+
+    @Test
+    void discardsNothingAtAStartInACluster() {
+        alone = false;
+        assertThat(write(1_000_000, 500 * MIB)).isZero();
+        assertThat(pass(60)).isZero();
+    }
+
+    @Test
+    void boundsTheHistoryOfAClusterWhoseMembersRestartOften() {
+        alone = false;
+        for (int i = 0; i < 50; i++) {
+            limit = start();
+            long before = compacted;
+            assertThat(write(0, 0)).isEqualTo(before);
+            write(20_000, 0);
+            assertThat(revision - compacted).isBetween(Math.min(revision, 50_000), 150_000L);
+        }
+    }
+
+    @Test
+    void leavesCompactionToTheLeaderAndMakesUpForItWhenElected() {
+        alone = false;
+        leads = false;
+        write(0, 0);
+        for (int generation = 0; generation < 3; generation++) {
+            assertThat(write(10, 64 * MIB)).isZero();
+        }
+        leads = true;
+        assertThat(pass(1)).isZero();
+        assertThat(write(1, 0)).isEqualTo(11);
     }
 
     @Test

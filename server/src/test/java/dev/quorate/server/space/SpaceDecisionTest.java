@@ -4,7 +4,7 @@ package dev.quorate.server.space;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.server.space.SpaceDecision.Step;
-import dev.quorate.server.space.Usage.Work;
+import dev.quorate.server.space.SpaceUsage.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpaceDecisionTest {
     private static final long MIB = 1 << 20;
 
-    private static Usage usage(long sizeMib, long usedMib, long freeMib) {
-        return new Usage(sizeMib * MIB, usedMib * MIB, 1024 * MIB, freeMib * MIB, 256 * MIB, 7, Work.NONE);
+    private static SpaceUsage usage(long sizeMib, long usedMib, long freeMib) {
+        return new SpaceUsage(sizeMib * MIB, usedMib * MIB, 1024 * MIB, freeMib * MIB, 256 * MIB, 7, Work.NONE, false);
     }
 
     @ParameterizedTest
@@ -48,8 +48,8 @@ class SpaceDecisionTest {
 
     @Test
     void encodesAUsageWithoutAQuota() {
-        Usage usage = new Usage(5, 4, -1, Volume.UNLIMITED_BYTES, 0, -1, Work.DEFRAGMENTING);
-        assertThat(Usage.decode(usage.encode())).isEqualTo(usage);
+        SpaceUsage usage = new SpaceUsage(5, 4, -1, Volume.UNLIMITED_BYTES, 0, -1, Work.DEFRAGMENTING, true);
+        assertThat(SpaceUsage.decode(usage.encode())).isEqualTo(usage);
     }
 
     @Test
@@ -72,7 +72,7 @@ class SpaceDecisionTest {
 
     /** A member whose engine reuses unused space, and copies its rows to defragment. */
     private static final class Node {
-        final Pause pause = new Pause();
+        final DefragBackoff backoff = new DefragBackoff();
         long id;
         long disk;
         long size;
@@ -135,9 +135,10 @@ class SpaceDecisionTest {
             assertThat(alarm).as("alarm of an empty store").isFalse();
         }
 
-        Usage usage(Node node) {
+        SpaceUsage usage(Node node) {
             long reserve = Math.min(node.disk / 4, 1024 * MIB);
-            Usage usage = new Usage(node.size, node.used, quota, node.free(), reserve, node.compacted, Work.NONE);
+            SpaceUsage usage =
+                    new SpaceUsage(node.size, node.used, quota, node.free(), reserve, node.compacted, Work.NONE, false);
             if (node.defragmentationRounds > 0) {
                 return usage.with(Work.DEFRAGMENTING);
             } else if (node.compactionRounds > 1) { // in its first round, it has not even applied the compaction
@@ -145,7 +146,7 @@ class SpaceDecisionTest {
             } else if (node.compactionRounds > 0) {
                 return usage.with(Work.COMPACTING);
             }
-            return node.pause.lasts(usage, alarm, nanos) ? usage.with(Work.PAUSING) : usage;
+            return node.backoff.lasts(usage, alarm, nanos) ? usage.with(Work.BACKING_OFF) : usage;
         }
 
         void write(int mib) {
@@ -158,7 +159,7 @@ class SpaceDecisionTest {
                 }
                 if (alarm) {
                     alarms++;
-                    nodes.forEach(node -> node.pause.reset());
+                    nodes.forEach(node -> node.backoff.reset());
                 }
             }
         }
@@ -177,7 +178,7 @@ class SpaceDecisionTest {
 
         void round() {
             nanos += TimeUnit.SECONDS.toNanos(1);
-            SortedMap<Long, Usage> usages = new TreeMap<>();
+            SortedMap<Long, SpaceUsage> usages = new TreeMap<>();
             for (Node node : nodes) {
                 advance(node);
                 if (node.inContact) {
@@ -204,7 +205,7 @@ class SpaceDecisionTest {
             }
             if (node.defragmentationRounds > 0 && --node.defragmentationRounds == 0) {
                 node.size = Math.min(node.size, node.used + node.used * overheadPercent / 100);
-                node.pause.start(usage(node), nanos);
+                node.backoff.start(usage(node), nanos);
             }
             while (node.ignored && node.free() < node.disk / 16) {
                 node.disk *= 2; // by an operator

@@ -40,6 +40,8 @@ export function* problems(metrics, errors, names) {
     .map(([seconds, share]) => ({ seconds, share, count: syncs - value("etcd_disk_wal_fsync_duration_seconds_bucket", { le: `${seconds}` }) }))
     .find(({ share, count }) => count >= LIMITS.SLOW_SYNCS && count > share * syncs);
   if (slow) yield `${percent(slow.count / syncs)} of the syncs took over ${slow.seconds} s. Give this member a faster disk, or one of its own.`;
+  const missing = value("quorate_disk_replacement_missing_bytes");
+  if (missing > 0) yield `The volume lacks ${Math.ceil(missing / 2 ** 20)} MiB for the two copies of the store that a replacement needs. Enlarge it, or delete keys or other files.`;
   if (value("quorate_backup_directory_unusable") === 1) yield "This member cannot write to its backup directory. Give it access, or change --backup-dir.";
   if (value("quorate_backup_overdue") === 1) yield "A backup is overdue. The log names the cause: check --backup-dir and its free space.";
   for (const { labels, value: renewBy } of select(metrics, "quorate_certificate_renew_by_timestamp_seconds")) {

@@ -14,8 +14,11 @@ import dev.quorate.api.bytes.ProtoWriter;
  * @param free space of the volume that new rows and the reserve can use
  * @param reserve see {@link Volume#reserveBytes}
  * @param compacted revision of the last compaction
+ * @param keysFull whether the memory for keys refuses new ones
  */
-record Usage(long size, long used, long quota, long free, long reserve, long compacted, Work work) {
+// More than seven components: one per field of the message
+record SpaceUsage(
+        long size, long used, long quota, long free, long reserve, long compacted, Work work, boolean keysFull) {
     private static final long MIB = 1 << 20;
     private static final long ROUTINE_BYTES_MIN = 64 * MIB;
 
@@ -23,13 +26,13 @@ record Usage(long size, long used, long quota, long free, long reserve, long com
     enum Work {
         NONE,
         /** It has defragmented recently, and does not yet do so again. */
-        PAUSING,
+        BACKING_OFF,
         COMPACTING,
         DEFRAGMENTING
     }
 
-    Usage with(Work other) {
-        return new Usage(size, used, quota, free, reserve, compacted, other);
+    SpaceUsage with(Work other) {
+        return new SpaceUsage(size, used, quota, free, reserve, compacted, other, keysFull);
     }
 
     long unused() {
@@ -51,6 +54,29 @@ record Usage(long size, long used, long quota, long free, long reserve, long com
     /** Returns whether the alarm may end. The margins keep the next small write from raising it again. */
     boolean hasRoom() {
         return fitsQuota(size) && free >= freeMin() + diskMargin();
+    }
+
+    /**
+     * Returns whether the member is full, and a smaller store would end that. It would not if other files fill the
+     * disk.
+     */
+    boolean needsCompaction(boolean alarm) {
+        return keysFull || (alarm && !hasRoom() && !isFilledByOtherFiles());
+    }
+
+    boolean isFilledByOtherFiles() {
+        return free < freeMin() + diskMargin() && free + size < reserve + diskMargin();
+    }
+
+    /** Returns whether a learner cannot go on. A learner with the limits of the voters never gets that far. */
+    boolean isExhausted() {
+        return free < reserve / 4 || (quota >= 0 && used > quota);
+    }
+
+    String remedy() {
+        return isFilledByOtherFiles()
+                ? "delete other files on its volume, or enlarge the volume"
+                : "delete keys, or raise its quota-backend-bytes or the size of its volume";
     }
 
     private boolean fitsQuota(long bytes) {
@@ -77,7 +103,7 @@ record Usage(long size, long used, long quota, long free, long reserve, long com
     }
 
     /** Returns whether deletions have left noticeably more unused space than an earlier measurement shows. */
-    boolean hasMoreUnusedThan(Usage earlier) {
+    boolean hasMoreUnusedThan(SpaceUsage earlier) {
         return unused() - earlier.unused() > size / 32;
     }
 
@@ -97,11 +123,12 @@ record Usage(long size, long used, long quota, long free, long reserve, long com
                 .varint(5, reserve)
                 .varint(6, compacted)
                 .varint(7, work.ordinal())
+                .varint(8, keysFull ? 1 : 0)
                 .toBytes();
     }
 
-    static Usage decode(Bytes bytes) {
-        long[] fields = new long[8];
+    static SpaceUsage decode(Bytes bytes) {
+        long[] fields = new long[9];
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             if (in.field() < fields.length) {
                 fields[in.field()] = in.varint();
@@ -109,7 +136,14 @@ record Usage(long size, long used, long quota, long free, long reserve, long com
                 in.skip();
             }
         }
-        return new Usage(
-                fields[1], fields[2], fields[3], fields[4], fields[5], fields[6], Work.values()[(int) fields[7]]);
+        return new SpaceUsage(
+                fields[1],
+                fields[2],
+                fields[3],
+                fields[4],
+                fields[5],
+                fields[6],
+                Work.values()[(int) fields[7]],
+                fields[8] != 0);
     }
 }

@@ -18,33 +18,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The leader's part: asks all members in contact for their usage, and carries out the decision. It does nothing while
- * one of them does not answer. Confined to the thread of {@link SpaceCare}.
+ * The leader's part: asks all reachable voters for their usage, and carries out the decision. While one of them does
+ * not answer, it only compacts. Learners are not asked. Confined to the thread of {@link SpaceReclaimer}.
  */
-final class SpaceRounds {
+final class SpaceCoordinator {
     /** The request is empty, or the term of a leader that orders a defragmentation. The response is a usage. */
     static final String CALL = "autopilot-space";
 
-    private static final Logger LOG = Logs.of(SpaceRounds.class);
+    private static final Logger LOG = Logs.of(SpaceCoordinator.class);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
-    private final RetriedWork rounds = new RetriedWork(LOG, "look after the space of the members");
+    private final RetriedWork rounds = new RetriedWork(LOG, "reclaim the space of the voters");
     private final Member member;
     private final long ownId;
-    private final LocalSpace local;
+    private final SpaceMonitor local;
     private final Actions actions;
     private final Executor thread;
+    private final Runnable discardHistory;
     private boolean running;
     private boolean idle;
     private boolean reportedFull;
     private long startNanos;
 
-    SpaceRounds(Member member, LocalSpace local, Actions actions, Executor thread, long now) {
+    SpaceCoordinator(
+            Member member, SpaceMonitor local, Actions actions, Executor thread, Runnable discardHistory, long now) {
+        this.discardHistory = discardHistory;
         this.member = member;
         this.local = local;
         this.actions = actions;
@@ -55,50 +59,60 @@ final class SpaceRounds {
 
     /** Starts a round if one is due. Called only on the leader. */
     void tick(long now) {
-        if (running || now - startNanos < (idle && !local.hasAlarm() ? IDLE_NANOS : BUSY_NANOS)) {
+        boolean full = local.hasAlarm() || member.state().keyMemory().problem().isPresent();
+        if (running || now - startNanos < (idle && !full ? IDLE_NANOS : BUSY_NANOS)) {
             return;
         }
         running = true;
         idle = true;
         startNanos = now;
         long term = member.replication().consensus().status().term();
-        SortedMap<Long, Usage> answers = new ConcurrentSkipListMap<>();
-        var unused = CompletableFuture.allOf(member.membership().members().stream()
+        SortedMap<Long, SpaceUsage> answers = new ConcurrentSkipListMap<>();
+        var unused = CompletableFuture.allOf(member.membership().voters().stream()
                         .map(other -> other.id())
                         .filter(id -> id != ownId
                                 && member.replication().connections().isConnected(id))
                         .map(id -> ask(id, Bytes.EMPTY).thenAccept(usage -> answers.put(id, usage)))
                         .toArray(CompletableFuture<?>[]::new))
-                .thenComposeAsync(all -> decide(new TreeMap<>(answers), term), thread)
+                .handleAsync((all, failure) -> decide(new TreeMap<>(answers), term, failure), thread)
+                .thenCompose(step -> step)
                 .whenComplete((done, failure) -> thread.execute(() -> {
                     running = false;
                     rounds.report(failure);
                 }));
     }
 
-    private CompletableFuture<Usage> ask(long id, Bytes request) {
+    private CompletableFuture<SpaceUsage> ask(long id, Bytes request) {
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(member.settings().requestTimeoutMillis());
         return member.replication()
                 .calls()
                 .call(id, CALL, request, timeoutNanos)
-                .thenApply(Usage::decode)
+                .thenApply(SpaceUsage::decode)
                 .exceptionally(failure -> {
                     throw new IllegalStateException(
-                            nameOf(id) + " does not report its space; all members need the autopilot",
+                            nameOf(id) + " does not report its space; all voters need the autopilot",
                             EtcdException.causeOf(failure));
                 })
                 .toCompletableFuture();
     }
 
-    private CompletableFuture<?> decide(SortedMap<Long, Usage> members, long term) {
+    private CompletableFuture<?> decide(
+            SortedMap<Long, SpaceUsage> members, long term, @Nullable Throwable unanswered) {
         var status = member.replication().consensus().status();
         if (!status.isLeader() || status.term() != term) {
             return DONE;
         }
         members.put(ownId, local.usage());
+        if (member.state().keyMemory().hasSupersededVersions()
+                && members.values().stream().anyMatch(usage -> usage.needsCompaction(local.hasAlarm()))) {
+            discardHistory.run();
+        }
+        if (unanswered != null) {
+            return CompletableFuture.failedFuture(unanswered);
+        }
         SpaceDecision decision = SpaceDecision.of(members, ownId, local.hasAlarm());
         long id = decision.memberId();
-        idle = decision.step() == Step.NOTHING;
+        idle = decision.step() == Step.NOTHING && members.values().stream().noneMatch(SpaceUsage::keysFull);
         if (decision.step() == Step.DEFRAGMENT && id != ownId) {
             return ask(id, order(term));
         } else if (decision.step() == Step.DEFRAGMENT) {
@@ -107,11 +121,11 @@ final class SpaceRounds {
             return clearAlarm();
         } else if (decision.step() == Step.STAY_FULL && !reportedFull) {
             reportedFull = true;
+            SpaceUsage full = Objects.requireNonNull(members.get(id));
             LOG.atWarn()
                     .addKeyValue("member", nameOf(id))
-                    .addKeyValue(
-                            "space", Objects.requireNonNull(members.get(id)).describe())
-                    .addKeyValue("remedy", "delete keys, or raise the quota or the size of the volume")
+                    .addKeyValue("space", full.describe())
+                    .addKeyValue("remedy", full.remedy())
                     .log("the store is full and refuses new writes; the alarm ends by itself when it has room");
         }
         reportedFull &= local.hasAlarm();
@@ -131,7 +145,7 @@ final class SpaceRounds {
                                 () -> actions.report(
                                         Actions.Kind.CLEAR_ALARM,
                                         nameOf(alarm.memberId()),
-                                        "every member in contact has room"),
+                                        "every reachable voter has space"),
                                 thread))
                 .toArray(CompletableFuture<?>[]::new));
     }

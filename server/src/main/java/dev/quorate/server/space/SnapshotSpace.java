@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.log.Logs;
+import dev.quorate.server.transfer.ReceivedSnapshots;
+import java.io.IOException;
+import java.util.function.LongPredicate;
+
+/**
+ * The disk space for a snapshot from the leader: its file, and the copy of its rows in the store.
+ *
+ * <p>Without the autopilot, only a snapshot whose file does not fit is rejected, and the leader retries as in etcd.
+ * Thread-safe, except {@link #checkReplacement}.
+ */
+final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
+    private final StorageEngine engine;
+    private final Volume volume;
+    private final FaultHandler faults;
+    private volatile long missingBytes;
+    private boolean warned;
+
+    SnapshotSpace(StorageEngine engine, Volume volume, FaultHandler faults) {
+        this.engine = engine;
+        this.volume = volume;
+        this.faults = faults;
+    }
+
+    void register(Metrics metrics) {
+        metrics.gauge(
+                "quorate_disk_replacement_missing_bytes",
+                "The disk space that this member lacks to be replaced on its volume from a snapshot. 0 if none.",
+                () -> (double) missingBytes);
+    }
+
+    /** The installation reuses the space of the present store. Its pages and the WAL need a margin. */
+    private long neededBytes(long snapshotBytes, long storeBytes) {
+        return snapshotBytes + Math.max(0, snapshotBytes - storeBytes) + snapshotBytes / 16 + volume.reserveBytes() / 8;
+    }
+
+    @Override
+    public LongPredicate measure() {
+        long free = volume.freeBytes().getAsLong();
+        long stored = engine.sizeOnDisk();
+        return bytes -> (volume.reserveBytes() > 0 ? neededBytes(bytes, stored) : bytes) <= free;
+    }
+
+    @Override
+    public IOException reject(long snapshotBytes, boolean temporary) {
+        long needed = neededBytes(snapshotBytes, engine.sizeOnDisk());
+        long free = volume.freeBytes().getAsLong();
+        IOException rejection = new IOException("the snapshot of the leader does not fit on the disk: its "
+                + snapshotBytes + " bytes and their copy in the store need " + needed + " bytes, and " + free
+                + " are free; enlarge the volume or delete other files on it, then restart this member");
+        if (volume.reserveBytes() > 0 && !temporary) {
+            faults.fail(rejection); // otherwise the leader would send its whole store again and again
+        }
+        return rejection;
+    }
+
+    /** Warns if this member could not join again with an empty data directory. */
+    void checkReplacement() {
+        long needed = neededBytes(engine.uncompressedSize(), 0);
+        long available = volume.freeBytes().getAsLong() + engine.sizeOnDisk();
+        missingBytes = Math.max(0, needed - available);
+        if (missingBytes > 0 && !warned) {
+            Logs.of(SnapshotSpace.class)
+                    .atWarn()
+                    .addKeyValue("needed-bytes", needed)
+                    .addKeyValue("available-bytes", available)
+                    .addKeyValue("remedy", "enlarge the volume, or delete keys or other files")
+                    .log("this member could not be replaced: its volume cannot hold a snapshot and a copy of its rows");
+        }
+        warned = missingBytes > 0 || (warned && available < needed + needed / 8);
+    }
+}

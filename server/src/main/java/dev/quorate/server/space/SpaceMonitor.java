@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.storage.StorageException;
+import dev.quorate.log.Logs;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.RetriedWork;
+import dev.quorate.server.space.SpaceUsage.Work;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Measures and defragments this member. A full voter raises the alarm, and a full learner stops. Confined to the thread
+ * of {@link SpaceReclaimer}, except {@link #refusal}.
+ */
+final class SpaceMonitor {
+    private static final Logger LOG = Logs.of(SpaceMonitor.class);
+
+    /** Time for the voters to raise the alarm, and for the engine to release temporary files. */
+    private static final long LEARNER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final RetriedWork defragmentations = new RetriedWork(LOG, "defragment the store");
+    private final RetriedWork alarms = new RetriedWork(LOG, "raise the alarm NOSPACE");
+    private final DefragBackoff backoff = new DefragBackoff();
+    private final AtomicLong unmeasuredBytes = new AtomicLong();
+    private final Member member;
+    private final MemberState state;
+    private final Volume volume;
+    private final Actions actions;
+    private final Environment environment;
+    private final Executor thread;
+    private long flushedCompaction; // a revision
+    private boolean exhausted;
+    private long exhaustedNanos; // since when
+    private volatile boolean diskFull;
+    private boolean warned;
+    private boolean hadAlarm;
+    private boolean raising;
+    private boolean defragmenting;
+
+    SpaceMonitor(Member member, Volume volume, Actions actions, Environment environment, Executor thread) {
+        this.member = member;
+        this.volume = volume;
+        this.actions = actions;
+        this.environment = environment;
+        this.thread = thread;
+        state = member.state();
+    }
+
+    boolean isVoter() {
+        return member.membership().isVoter(member.settings().memberId());
+    }
+
+    boolean hasAlarm() {
+        return state.alarms().isActive(AlarmType.NOSPACE);
+    }
+
+    /**
+     * Returns why a write is refused before it reaches the log, or null. Only a write that follows a thirty-second of
+     * the reserve measures the disk.
+     */
+    @Nullable
+    String refusal(long costBytes) {
+        long step = volume.reserveBytes() / 32;
+        if (step > 0 && !diskFull && unmeasuredBytes.addAndGet(costBytes) >= step) {
+            measureDisk();
+        }
+        if (diskFull && isVoter()) {
+            return "the disk is nearly full; delete keys or other files, or enlarge the volume";
+        }
+        return hasAlarm() ? "the store or the disk of a member is full; delete keys, or give it more space" : null;
+    }
+
+    private void measureDisk() {
+        unmeasuredBytes.set(0);
+        long free = freeBytes();
+        diskFull = free < volume.reserveBytes() && sizes(free, Work.NONE).isDiskFull();
+    }
+
+    private long freeBytes() {
+        // The engine is asked first, so that a commit in between is counted twice instead of not at all.
+        long needed = volume.reserveBytes() > 0 ? state.engine().diskBytesNeeded() : 0;
+        return Math.max(0, Math.min(volume.freeBytes().getAsLong(), Volume.UNLIMITED_BYTES) - needed);
+    }
+
+    private SpaceUsage sizes(long free, Work work) {
+        long size = state.engine().sizeOnDisk();
+        return new SpaceUsage(
+                size,
+                Math.min(size, state.engine().sizeInUse()),
+                state.quota().limitBytes(),
+                free,
+                volume.reserveBytes(),
+                state.store().compactRevision(),
+                work,
+                state.keyMemory().problem().isPresent());
+    }
+
+    SpaceUsage usage() {
+        if (defragmenting || member.maintenance().isDefragmenting()) {
+            return sizes(freeBytes(), Work.DEFRAGMENTING);
+        }
+        long revision = state.store().compactRevision();
+        boolean compacted = state.compactor().whenDone().isDone();
+        if (compacted && revision > flushedCompaction) {
+            state.engine().flush(); // until then, the removed rows may count as used
+            flushedCompaction = revision;
+        }
+        SpaceUsage usage = sizes(freeBytes(), Work.NONE);
+        if (!compacted
+                || usage.compacted() != revision
+                || !state.compactor().whenDone().isDone()) {
+            return usage.with(Work.COMPACTING);
+        }
+        return backoff.lasts(usage, hasAlarm(), environment.clock().monotonicNanos())
+                ? usage.with(Work.BACKING_OFF)
+                : usage;
+    }
+
+    /**
+     * Raises the alarm if this member votes and is full.
+     *
+     * @param checksQuota true after writes: those that other members have admitted pass no check of this quota
+     */
+    void tick(boolean checksQuota) {
+        boolean alarm = hasAlarm();
+        if (alarm && !hadAlarm) {
+            backoff.reset();
+        }
+        hadAlarm = alarm;
+        if (volume.reserveBytes() > 0) {
+            measureDisk();
+        }
+        long quota = state.quota().limitBytes();
+        if (!alarm
+                && !raising
+                && isVoter()
+                && (diskFull || (checksQuota && quota >= 0 && state.engine().sizeOnDisk() >= quota))) {
+            raising = true;
+            String reason = (diskFull ? "the disk is nearly full: " : "the store has reached its quota: ")
+                    + sizes(freeBytes(), Work.NONE).describe();
+            then(member.maintenance().activate(AlarmType.NOSPACE), alarms, Actions.Kind.RAISE_ALARM, reason, () -> {
+                raising = false;
+            });
+        }
+    }
+
+    /**
+     * Called periodically on a learner that has caught up. It defragments by itself, and stops if that does not help.
+     */
+    void checkLearner(long now) {
+        SpaceUsage usage = usage();
+        if (usage.isDiskFull() && !warned) {
+            LOG.atWarn()
+                    .addKeyValue("space", usage.describe())
+                    .addKeyValue("remedy", usage.remedy())
+                    .log("the disk of this learner is nearly full; it stops when a quarter of the reserve is left");
+        }
+        warned = usage.isDiskFull() || (warned && !usage.hasRoom());
+        defragment();
+        boolean freeing = defragmenting || usage.work() == Work.COMPACTING;
+        if (!usage.isExhausted() || hasAlarm() || freeing) {
+            exhausted = false;
+        } else if (!exhausted) {
+            exhausted = true;
+            exhaustedNanos = now;
+        } else if (now - exhaustedNanos >= LEARNER_GRACE_NANOS) {
+            String text = "this learner has run out of space, and the cluster continues without it: " + usage.describe()
+                    + "; " + usage.remedy() + ", then restart it";
+            environment.faults().fail(new StorageException(text, null));
+        }
+    }
+
+    /** Starts a defragmentation if it is due. A voter waits for the order of the leader. */
+    void defragment() {
+        SpaceUsage before = usage();
+        if (SpaceDecision.isDue(before, hasAlarm() || !isVoter())) {
+            defragmenting = true;
+            then(
+                    member.maintenance().defragment(),
+                    defragmentations,
+                    Actions.Kind.DEFRAGMENT,
+                    before.describe(),
+                    () -> {
+                        defragmenting = false;
+                        backoff.start(usage(), environment.clock().monotonicNanos());
+                    });
+        }
+    }
+
+    private void then(CompletableFuture<?> action, RetriedWork work, Actions.Kind kind, String reason, Runnable end) {
+        var unused = action.whenComplete((done, failure) -> thread.execute(() -> {
+            work.report(failure);
+            if (failure == null) {
+                actions.report(kind, member.settings().name(), reason);
+            }
+            end.run();
+        }));
+    }
+}

@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.transfer.ReceivedSnapshots;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the space management of one member. It has a thread of its own, because a measurement may wait for the disk; a
+ * simulation calls {@link #tick} instead.
+ *
+ * <p>Without the autopilot, it defragments and clears the alarm only in a cluster of one, and ignores the memory for
+ * keys until that is full. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class SpaceReclaimer {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A follower is not asked before it stores a write, so it watches its disk closely while writes arrive. */
+    private static final long WRITING_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** History that a full store keeps, so that watchers receive the deletions. */
+    private static final long FULL_HISTORY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int CALLS_MAX = 100;
+
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    private final Member member;
+    private final Volume volume;
+    private final Actions actions;
+    private final Environment environment;
+    private final boolean autopilot;
+    private final SpaceMonitor local;
+    private final SpaceCoordinator coordinator;
+    private final SnapshotSpace snapshots;
+    private volatile BooleanSupplier ready = () -> false;
+    private volatile @Nullable HistoryLimit history;
+    private volatile boolean stopped;
+    private @Nullable AutoCloseable thread; // guarded by this
+
+    // Confined to the thread.
+    private long tickNanos; // when the next tick is due
+    private long seenRevision;
+    private long checkNanos;
+    private long markNanos;
+    private long markedRevision; // the revision at markNanos
+    private long agedRevision; // the revision at the mark before
+
+    /** @param calls the calls of a transport that has not started; used only with the autopilot */
+    public SpaceReclaimer(
+            Member member,
+            Volume volume,
+            Actions actions,
+            Environment environment,
+            ReceivedSnapshots received,
+            PeerCalls calls) {
+        this.member = member;
+        this.volume = volume;
+        this.actions = actions;
+        this.environment = environment;
+        autopilot = member.settings().config().cluster().autopilot().enabled();
+        tickNanos = environment.clock().monotonicNanos();
+        markNanos = tickNanos;
+        checkNanos = tickNanos - TICK_NANOS;
+        local = new SpaceMonitor(member, volume, actions, environment, tasks::add);
+        coordinator = new SpaceCoordinator(member, local, actions, tasks::add, this::discardHistory, tickNanos);
+        snapshots = new SnapshotSpace(member.state().engine(), volume, environment.faults());
+        received.checkSpace(snapshots);
+        if (autopilot) {
+            calls.handle(SpaceCoordinator.CALL, this::answer);
+            snapshots.register(environment.metrics());
+        }
+    }
+
+    /**
+     * Calls {@link #enable} and starts the thread, unless it runs.
+     *
+     * @return the limit of the history; empty if a retention is configured
+     */
+    public synchronized Optional<HistoryLimit> start(BooleanSupplier caughtUp, Threads threads) {
+        if (thread == null && !stopped) {
+            enable(caughtUp);
+            thread = threads.start("quorate-space", this::run);
+        }
+        return Optional.ofNullable(history);
+    }
+
+    /**
+     * Prepares the first {@link #tick}. Called after the member has joined its log.
+     *
+     * @param caughtUp returns whether the member has caught up
+     */
+    public void enable(BooleanSupplier caughtUp) {
+        ready = caughtUp;
+        var compaction = member.settings().config().service().compaction();
+        if (compaction.autoRetention() == 0 && !compaction.keepsAll()) {
+            var services = member.services();
+            history = new HistoryLimit(
+                    services.kv(),
+                    services.maintenance(),
+                    environment.clock()::monotonicNanos,
+                    autopilot ? services.memory().share(MemoryBudget.Use.KEYS) : null,
+                    new HistoryHost());
+        }
+        member.maintenance().refuseWrites(cost -> !local.hasAlarm() || isInCharge() ? local.refusal(cost) : null);
+    }
+
+    /** Waits for the end of the thread. Called before the storage is closed. */
+    public synchronized void stop() throws Exception {
+        stopped = true;
+        tasks.add(() -> {});
+        Optional.ofNullable(history).ifPresent(HistoryLimit::close);
+        if (thread != null) {
+            thread.close();
+        }
+    }
+
+    private boolean isAlone() {
+        return member.membership().members().size() == 1;
+    }
+
+    private boolean isInCharge() {
+        return autopilot || isAlone();
+    }
+
+    private CompletionStage<Bytes> answer(Bytes request) {
+        if (stopped || tasks.size() >= CALLS_MAX) {
+            return CompletableFuture.failedFuture(
+                    new PeerCallException(PeerCallException.Reason.REFUSED, "the member is busy or has stopped"));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (request.equals(SpaceCoordinator.order(
+                            member.replication().consensus().status().term()))) {
+                        local.defragment();
+                    }
+                    return local.usage().encode();
+                },
+                tasks::add);
+    }
+
+    private void run() {
+        try {
+            while (!stopped) {
+                long now = environment.clock().monotonicNanos();
+                tick(now);
+                Runnable task = tasks.poll(tickNanos - now, TimeUnit.NANOSECONDS);
+                if (task != null && !stopped) {
+                    task.run();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs the queued tasks and the work that is due at a time of the member's clock. Called by one thread. */
+    public void tick(long now) {
+        for (int left = tasks.size(); left > 0 && !stopped; left--) {
+            tasks.remove().run();
+        }
+        if (now - tickNanos < 0) {
+            return;
+        }
+        long revision = member.state().store().revision();
+        boolean written = revision != seenRevision;
+        boolean caughtUp = ready.getAsBoolean();
+        local.tick(autopilot && caughtUp && written);
+        if (caughtUp && now - markNanos >= FULL_HISTORY_NANOS) {
+            markNanos = now;
+            agedRevision = markedRevision;
+            markedRevision = revision;
+            checkOwnSpace(now);
+        }
+        HistoryLimit limit = history;
+        if (caughtUp && limit != null && now - checkNanos >= TICK_NANOS) {
+            checkNanos = now;
+            limit.checkUnlessIdle(revision);
+        }
+        if (isInCharge() && member.replication().consensus().status().isLeader()) {
+            coordinator.tick(now);
+        }
+        tickNanos = now + (written && volume.reserveBytes() > 0 ? WRITING_TICK_NANOS : TICK_NANOS);
+        seenRevision = revision;
+    }
+
+    private void checkOwnSpace(long now) {
+        if (autopilot && !isAlone()) {
+            snapshots.checkReplacement();
+        }
+        if (autopilot && !local.isVoter()) {
+            local.checkLearner(now);
+        }
+    }
+
+    private void discardHistory() {
+        Optional.ofNullable(history).ifPresent(limit -> limit.discardBefore(agedRevision));
+    }
+
+    private final class HistoryHost implements HistoryLimit.Host {
+        @Override
+        public boolean isAlone() {
+            return SpaceReclaimer.this.isAlone();
+        }
+
+        @Override
+        public long compactRevision() {
+            return member.state().store().compactRevision();
+        }
+
+        @Override
+        public void compacted(long revision, String reason) {
+            if (autopilot) {
+                tasks.add(() -> actions.report(Actions.Kind.COMPACT, "revision " + revision, reason));
+            }
+        }
+    }
+}

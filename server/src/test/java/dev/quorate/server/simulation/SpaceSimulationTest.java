@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.raft.simulation.Violation;
+import dev.quorate.server.simulation.SpaceSimulation.Kind;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Short simulations of space management. {@code dev/test/simulate --profile space} runs more seeds. */
+final class SpaceSimulationTest {
+    private static final int SEEDS = 6;
+
+    @Test
+    void findsNoViolationWithEachFaultAndOutcome() {
+        Set<Kind> missing = EnumSet.allOf(Kind.class);
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            SpaceSimulation simulation = new SpaceSimulation(seed);
+            try {
+                simulation.run(20_000);
+            } catch (Violation e) {
+                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile space", e);
+            }
+            missing.removeAll(simulation.occurred());
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void isDeterministic() {
+        assertThat(new SpaceSimulation(7).run(4_000)).isEqualTo(new SpaceSimulation(7).run(4_000));
+    }
+}
