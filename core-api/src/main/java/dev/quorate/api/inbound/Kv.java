@@ -19,6 +19,9 @@ import org.apiguardian.api.API;
  * Reads and changes keys. The response to a change comes after the change is durable on a quorum and applied. Reads are
  * linearizable unless the request is serializable.
  *
+ * <p>A member proposes the writes of its embedding program, and those of each connection, in the order in which it
+ * receives them. Over a network, calls that are in flight together may arrive in any order.
+ *
  * <p>Methods return at once and do not throw. The returned futures fail with
  * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
  * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.

@@ -11,8 +11,7 @@ public interface Services {
      * Returns the services with the permissions of a caller, for one request. A transport calls this once per request
      * and uses only the result.
      *
-     * @return the services; the same object for all clients while authentication is disabled, and by default, which
-     *     suits only services without users
+     * @return the services; by default this object, which suits only services without users
      */
     default Services as(Caller caller) {
         return this;

@@ -12,11 +12,13 @@ import dev.quorate.auth.Identity;
 import dev.quorate.schema.Command;
 import dev.quorate.server.apply.KeyMemory;
 import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.replication.WriteOrder;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the requests of one caller with its permissions. The user is looked up for each request again, because a
@@ -30,8 +32,10 @@ public final class Access implements KeyMemory.Permissions {
     private final AccessControl control;
     private final Caller caller;
     private final boolean unrestricted;
+    private final WriteOrder.@Nullable Turn turn;
 
-    Access(AccessControl control, Caller caller) {
+    Access(AccessControl control, Caller caller, WriteOrder.@Nullable Turn turn) {
+        this.turn = turn;
         this.control = control;
         this.caller = caller;
         unrestricted = caller.trusted() && caller.user().isEmpty();
@@ -63,6 +67,16 @@ public final class Access implements KeyMemory.Permissions {
         return isOpen() || caller.trusted() ? "" : caller.token();
     }
 
+    /**
+     * Starts a write that reaches the log after the earlier writes of the same connection, or of the embedding program.
+     *
+     * @param write proposes at most one command, with its argument
+     */
+    public <R> CompletableFuture<R> inOrder(Function<Access, CompletableFuture<R>> write) {
+        WriteOrder order = control.replication().proposals().order();
+        return order.submit(caller.address(), next -> write.apply(new Access(control, caller, next)));
+    }
+
     /** Proposes a command with the identity of the caller. */
     public <R> CompletableFuture<R> propose(Command<R> command) {
         return propose(command, ResponseMemory.UNLIMITED);
@@ -71,9 +85,9 @@ public final class Access implements KeyMemory.Permissions {
     /** Proposes a command with the identity of the caller, and counts its response in a reservation. */
     public <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
         if (!state().enabled()) {
-            return control.replication().proposals().propose(command, Identity.NONE, response);
+            return control.replication().proposals().propose(command, Identity.NONE, response, turn);
         }
-        return identified(identity -> control.replication().proposals().propose(command, identity, response));
+        return identified(identity -> control.replication().proposals().propose(command, identity, response, turn));
     }
 
     /**

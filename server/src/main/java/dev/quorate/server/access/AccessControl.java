@@ -39,7 +39,7 @@ public record AccessControl(
     }
 
     public Access of(Caller caller) {
-        return new Access(this, caller);
+        return new Access(this, caller, null);
     }
 
     /** Returns whether the login that created the token of a caller may not be applied on this member yet. */

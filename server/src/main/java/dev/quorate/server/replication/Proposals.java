@@ -4,6 +4,7 @@ package dev.quorate.server.replication;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
@@ -46,6 +47,7 @@ public final class Proposals {
     private static final Identity LEADER = new Identity("root", 0);
 
     private final Consensus consensus;
+    private final WriteOrder order;
     private final RequestIds ids;
     private final Clock clock;
     private final int requestBytesMax;
@@ -67,6 +69,7 @@ public final class Proposals {
             RequestTimes times,
             Environment environment) {
         this.consensus = consensus;
+        this.order = new WriteOrder(consensus, environment.memory().share(MemoryBudget.Use.ENTRIES));
         this.ids = ids;
         this.clock = environment.clock();
         this.requestBytesMax = settings.requestBytesMax();
@@ -95,12 +98,21 @@ public final class Proposals {
      * @return the response, once the command is applied
      */
     public <R> CompletableFuture<R> propose(Command<R> command, Identity caller) {
-        return propose(command, caller, ResponseMemory.UNLIMITED);
+        return propose(command, caller, ResponseMemory.UNLIMITED, null);
     }
 
-    /** Proposes a command of a user, and counts its response in a reservation. */
-    public <R> CompletableFuture<R> propose(Command<R> command, Identity caller, ResponseMemory response) {
-        return propose(command, caller, response, consensus::propose);
+    /**
+     * Proposes a command of a user, and counts its response in a reservation.
+     *
+     * @param turn from {@link #order}; null for a command that need not wait for earlier ones
+     */
+    public <R> CompletableFuture<R> propose(
+            Command<R> command, Identity caller, ResponseMemory response, WriteOrder.@Nullable Turn turn) {
+        return submit(command, caller, response, turn == null ? consensus::propose : turn::propose);
+    }
+
+    public WriteOrder order() {
+        return order;
     }
 
     /**
@@ -112,14 +124,14 @@ public final class Proposals {
      *     the command was appended to the log
      */
     public <R> CompletableFuture<R> proposeInTerm(Command<R> command, long term) {
-        return propose(
+        return submit(
                 command,
                 LEADER,
                 ResponseMemory.UNLIMITED,
                 (encoded, listener) -> consensus.proposeInTerm(encoded, term, listener));
     }
 
-    private <R> CompletableFuture<R> propose(
+    private <R> CompletableFuture<R> submit(
             Command<R> command,
             Identity caller,
             ResponseMemory response,

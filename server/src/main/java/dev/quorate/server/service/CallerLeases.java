@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 record CallerLeases(LeaseService service, Access access, Lessor lessor, ApplyCatchUp catchUp) implements Leases {
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
-        return access.asUser(() -> service.grant(request, access));
+        return access.inOrder(writer -> access.asUser(() -> service.grant(request, writer)));
     }
 
     @Override
     public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
         // The keys are checked when the command is applied.
-        return access.asUser(() -> access.propose(new Command.LeaseRevoke(id)));
+        return access.inOrder(writer -> access.asUser(() -> writer.propose(new Command.LeaseRevoke(id))));
     }
 
     @Override

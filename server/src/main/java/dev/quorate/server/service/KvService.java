@@ -236,13 +236,16 @@ public final class KvService implements Kv {
             return CompletableFuture.failedFuture(e);
         }
         Command.Put put = new Command.Put(request);
-        return keyMemory.admit(
-                request, access, replication, () -> request.prevKv() ? propose(request, put) : access.propose(put));
+        return access.inOrder(writer -> keyMemory.admit(
+                request,
+                access,
+                replication,
+                () -> request.prevKv() ? propose(writer, request, put) : writer.propose(put)));
     }
 
-    private <R> CompletableFuture<R> propose(RequestOp request, Command<R> command) {
+    private <R> CompletableFuture<R> propose(Access writer, RequestOp request, Command<R> command) {
         memory.require();
-        return reservations.propose(request, access, memory, () -> access.propose(command, memory));
+        return reservations.propose(request, access, memory, () -> writer.propose(command, memory));
     }
 
     @Override
@@ -252,12 +255,15 @@ public final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return keyMemory.admit(request, access, replication, () -> propose(request, new Command.DeleteRange(request)));
+        return access.inOrder(writer -> keyMemory.admit(
+                request, access, replication, () -> propose(writer, request, new Command.DeleteRange(request))));
     }
 
     @Override
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        return txn(request, command -> propose(request, command));
+        return TxnExecutor.isReadOnly(request)
+                ? txn(request, command -> propose(access, request, command))
+                : access.inOrder(writer -> txn(request, command -> propose(writer, request, command)));
     }
 
     /** Executes a transaction, and passes it to a function if it can write. */
