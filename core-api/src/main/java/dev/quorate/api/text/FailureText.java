@@ -75,7 +75,8 @@ public final class FailureText {
         if (message != null && failure instanceof VirtualMachineError) {
             return wordsFor(failure.getClass()) + ": " + message;
         }
-        return message == null ? reasonOf(failure) : message;
+        // Netty appends the address to the message of a failed connection, even if there is none.
+        return message == null ? reasonOf(failure) : message.replaceFirst("^null: ", "");
     }
 
     private static String reasonOf(Throwable failure) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -54,6 +55,14 @@ class FailureTextTest {
                 .isEqualTo("closed channel");
         assertThat(FailureText.of(new EOFException())).isEqualTo("EOF");
         assertThat(FailureText.of(new Exception())).isEqualTo("unknown failure");
+    }
+
+    @Test
+    void omitsTheMissingMessageInAFailureOfNetty() {
+        Throwable annotated = new IOException("null: /10.0.0.1:2380", new NoRouteToHostException());
+
+        assertThat(FailureText.of(annotated)).isEqualTo("/10.0.0.1:2380: no route to host");
+        assertThat(FailureText.of(new CompletionException(annotated))).isEqualTo("/10.0.0.1:2380: no route to host");
     }
 
     @Test

@@ -128,6 +128,24 @@ public abstract class TlsConnectionContract extends ConnectionContract {
     }
 
     @Test
+    void checksTheCertificateAgainstTheNameInTheUrlAndNotItsAddress() throws IOException {
+        PeerTls named = TestTls.create(folder, "dns:localhost");
+        String url = freeAddress();
+        String otherUrl = freeAddress();
+        Peers peers = start(url, named);
+        Peers other = start(otherUrl, certificate);
+        try {
+            assertThat(call(url.replace("127.0.0.1", "localhost"), named).join().body())
+                    .isEqualTo(Bytes.utf8("[]"));
+            assertThatThrownBy(call(otherUrl.replace("127.0.0.1", "localhost"), certificate)::join)
+                    .hasCauseInstanceOf(PeerCallException.class);
+        } finally {
+            peers.transport().close();
+            other.transport().close();
+        }
+    }
+
+    @Test
     void checksClientCertificateWithItsAddressOutsideOfTheEventLoop() throws IOException {
         HostRecorder hosts = new HostRecorder();
         PeerTls recorded = TestTls.create(folder, "ip:127.0.0.1", hosts);

@@ -101,6 +101,7 @@ final class CallClient {
             if (index + 1 < addresses.size()) {
                 begin(addresses, index + 1);
             } else {
+                addresses.forEach(address -> channels.forgetAddresses(address.url()));
                 fail(Reason.UNREACHABLE, reason);
             }
         }

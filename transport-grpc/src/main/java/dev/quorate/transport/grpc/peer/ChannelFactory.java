@@ -5,6 +5,7 @@ import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
+import dev.quorate.transport.peer.HostResolver;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -16,14 +17,10 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -43,33 +40,26 @@ final class ChannelFactory {
     /** Limit for gRPC messages on the client. Responses of calls are not split. */
     static final int RESPONSE_BYTES_MAX = 100 << 20;
 
-    private static final int RESOLVER_THREADS_MAX = 8;
-
     private final PeerEventLoop loop;
     private final @Nullable SslContext tls;
     private final int connectMillis;
     private final @Nullable InetSocketAddress localAddress;
-    private final ThreadPoolExecutor resolver = new ThreadPoolExecutor(
-            RESOLVER_THREADS_MAX, RESOLVER_THREADS_MAX, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "quorate-peer-resolver");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final HostResolver resolver;
 
     /** @param localAddress IP source address of outgoing connections; empty to let the system choose */
     ChannelFactory(PeerEventLoop loop, @Nullable PeerTls tls, long connectNanos, String localAddress) {
         this.loop = loop;
+        resolver = new HostResolver(InetAddress::getAllByName, loop::fail);
         this.tls = tls == null ? null : SslContexts.client(tls);
         connectMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectNanos)));
         this.localAddress = localAddress.isEmpty()
                 ? null
                 : new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(localAddress), 0);
-        resolver.allowCoreThreadTimeOut(true);
     }
 
     /** Returns the threads for tasks that may wait for a name server. */
     Executor resolver() {
-        return resolver;
+        return resolver.executor();
     }
 
     /** Opens a channel. It connects on first use. */
@@ -129,33 +119,18 @@ final class ChannelFactory {
             return CompletableFuture.completedFuture(
                     List.of(new ResolvedAddress(url, new DomainSocketAddress(url.host()))));
         }
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(url.host());
-        try {
-            if (literal != null) {
-                return CompletableFuture.completedFuture(addresses(url, InetAddress.getByAddress(literal)));
-            }
-        } catch (UnknownHostException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        CompletableFuture<List<ResolvedAddress>> resolved = new CompletableFuture<>();
-        try {
-            resolver.execute(() -> {
-                try {
-                    resolved.complete(addresses(url, InetAddress.getAllByName(url.host())));
-                } catch (UnknownHostException | RuntimeException e) {
-                    resolved.completeExceptionally(e);
-                } catch (Error e) {
-                    resolved.completeExceptionally(e);
-                    loop.fail(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            resolved.completeExceptionally(e);
-        }
-        return resolved;
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(url.host());
+        return literal == null
+                ? resolver.resolve(url.host()).thenApply(found -> addresses(url, found))
+                : CompletableFuture.completedFuture(addresses(url, List.of(literal)));
     }
 
-    private static List<ResolvedAddress> addresses(PeerUrl url, InetAddress... inetAddresses) {
+    /** Called when the member was not found at the addresses of a URL. */
+    void forgetAddresses(PeerUrl url) {
+        resolver.forget(url.host());
+    }
+
+    private static List<ResolvedAddress> addresses(PeerUrl url, List<InetAddress> inetAddresses) {
         List<ResolvedAddress> addresses = new ArrayList<>();
         for (InetAddress address : inetAddresses) {
             addresses.add(new ResolvedAddress(url, new InetSocketAddress(address, url.port())));
@@ -179,6 +154,6 @@ final class ChannelFactory {
 
     /** Ends the resolver threads. */
     void close() {
-        resolver.shutdownNow();
+        resolver.close();
     }
 }

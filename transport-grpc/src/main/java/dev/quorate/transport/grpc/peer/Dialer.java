@@ -114,6 +114,7 @@ final class Dialer {
 
     private void failed(PeerUrl url, String reason, boolean refused) {
         attempt = null;
+        context.channels().forgetAddresses(url);
         urlIndex = (urlIndex + 1) % urls.size();
         if (++failures == FAILURES_UNTIL_WARNING) {
             LOG.atWarn()

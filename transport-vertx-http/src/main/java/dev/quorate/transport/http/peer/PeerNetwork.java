@@ -8,6 +8,7 @@ import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.http.socket.SocketTransport;
 import dev.quorate.transport.http.tls.TlsOptions;
+import dev.quorate.transport.peer.HostResolver;
 import dev.quorate.transport.peer.Nanos;
 import io.netty.util.NetUtil;
 import io.vertx.core.Context;
@@ -25,7 +26,6 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -58,16 +58,11 @@ final class PeerNetwork {
     private final @Nullable PeerTls tls;
     private final long dialTimeoutMillis;
     private final PeerSockets sockets;
-    private final Names names;
+    private final HostResolver resolver;
     private @Nullable HttpClient streams; // both are created on first use, because a single member needs neither
     private @Nullable HttpClient requests;
     private volatile boolean closed;
     private long refusalLoggedNanos = Nanos.now() - REFUSAL_INTERVAL_NANOS; // confined to the event loop
-
-    /** Resolver of host names. May block. */
-    interface Names {
-        InetAddress[] addressesOf(String host) throws UnknownHostException;
-    }
 
     /**
      * Starts the event loop.
@@ -83,8 +78,8 @@ final class PeerNetwork {
             long dialTimeoutNanos,
             PeerSockets sockets,
             Consumer<Throwable> failed,
-            Names names) {
-        this.names = names;
+            HostResolver.Lookup lookup) {
+        resolver = new HostResolver(lookup, failed);
         this.tls = tls;
         this.sockets = sockets;
         vertx = transport.start(HANDSHAKES_MAX);
@@ -173,28 +168,31 @@ final class PeerNetwork {
         return requests;
     }
 
-    /** Opens a request. Called on the event loop, where the future completes. */
+    /**
+     * Opens a request. Called on the event loop, where the future completes.
+     *
+     * <p>Vert.x gets only IP addresses. Its DNS client differs from the resolver of the system, and its HTTP client
+     * keeps the address of a name for five minutes, even if connections fail.
+     */
     Future<HttpClientRequest> request(HttpClient client, PeerUrl url, HttpMethod method, String path) {
         Function<SocketAddress, Future<HttpClientRequest>> open = server -> request(client, server, url, method, path);
-        Future<HttpClientRequest> first = open.apply(address(url));
         if (url.isUnix() || NetUtil.createByteArrayFromIpAddressString(url.host()) != null) {
-            return first;
+            return open.apply(address(url));
         }
-        return first.recover(failure -> closed
-                ? first
-                : vertx.executeBlocking(() -> List.of(names.addressesOf(url.host())), false)
-                        .otherwise(List.of())
-                        .compose(all -> all.size() > 1 ? atAnyAddress(all, url.port(), open, first) : first));
+        return Future.fromCompletionStage(resolver.resolve(url.host()), loop)
+                .compose(addresses -> atAnyAddress(addresses, url.port(), open))
+                .onFailure(failure -> forgetAddresses(url));
     }
 
-    /**
-     * Tries the addresses of a name in turn, after an attempt has failed. Vert.x connects only to one of them.
-     *
-     * @return the first success, or the last failure
-     */
+    /** Called when the member was not found at the addresses of a URL. */
+    void forgetAddresses(PeerUrl url) {
+        resolver.forget(url.host());
+    }
+
+    /** Tries the addresses in turn, and returns the first success or the last failure. */
     private static <T> Future<T> atAnyAddress(
-            List<InetAddress> addresses, int port, Function<SocketAddress, Future<T>> open, Future<T> failed) {
-        Future<T> result = failed;
+            List<InetAddress> addresses, int port, Function<SocketAddress, Future<T>> open) {
+        Future<T> result = Future.failedFuture("no address");
         for (InetAddress address : addresses) {
             SocketAddress server = SocketAddress.inetSocketAddress(port, address.getHostAddress());
             result = result.recover(failure -> open.apply(server));
@@ -251,6 +249,7 @@ final class PeerNetwork {
      */
     synchronized Future<Void> close() {
         closed = true;
+        resolver.close();
         closeInBackground(streams);
         closeInBackground(requests);
         return vertx.close();

@@ -238,6 +238,7 @@ final class StreamReader {
 
     private void dialFailed(PeerUrl url, String reason) {
         closeConnection();
+        network.forgetAddresses(url);
         peer.picker().unreachable(url);
         peer.readerFailed("dial", type, reason);
         lastError = reason;

@@ -14,7 +14,9 @@ import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -43,6 +45,36 @@ class PeerNetworkTest {
                     opened.future().toCompletionStage().toCompletableFuture().get();
             assertThat(request.connection().remoteAddress().hostAddress()).isEqualTo("127.0.0.2");
             KeepAliveTimers.assertDialled(member.getLocalPort());
+        } finally {
+            network.close();
+        }
+    }
+
+    @Test
+    void followsANameToItsNewAddress() throws Exception {
+        AtomicReference<String> address = new AtomicReference<>();
+        PeerNetwork network = new PeerNetwork(
+                null,
+                TimeUnit.SECONDS.toNanos(20),
+                PeerSockets.DEFAULTS,
+                failure -> {},
+                host -> InetAddress.getAllByName(address.get()));
+        PeerUrl url = PeerUrl.of("http://localhost:" + FreePort.next());
+        try {
+            for (String host : List.of("127.0.0.1", "127.0.0.2")) {
+                address.set(host);
+                try (ServerSocket member = new ServerSocket(url.port(), 10, InetAddress.getByName(host))) {
+                    // A slow lookup leaves the first attempt with the previous address.
+                    Promise<HttpClientRequest> opened = Promise.promise();
+                    network.execute(() -> network.request(network.requests(), url, HttpMethod.GET, "/")
+                            .recover(failure -> network.request(network.requests(), url, HttpMethod.GET, "/"))
+                            .onComplete(opened));
+
+                    HttpClientRequest request = opened.future().await();
+                    assertThat(request.connection().remoteAddress().hostAddress())
+                            .isEqualTo(member.getInetAddress().getHostAddress());
+                }
+            }
         } finally {
             network.close();
         }
