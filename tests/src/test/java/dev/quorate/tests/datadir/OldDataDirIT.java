@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -88,6 +89,24 @@ class OldDataDirIT {
                     .contains("\"Key\" : \"large/1\"", "\"Count\" : 14");
             assertThat(ctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
                     .contains("attached keys([leased leased2])");
+        }
+    }
+
+    /** The second start reads the record as the first one has left it. */
+    @Test
+    void opensADirectoryOfTheAutopilot() throws IOException, InterruptedException {
+        unpack("autopilot-8d32645e.tar.gz", "autopilot", work.resolve("data"));
+        for (int start = 0; start < 2; start++) {
+            try (ServerProcess server = ServerCommand.quorate(work)
+                    .cluster("m1=http://m1.invalid:2380")
+                    .flags("--autopilot", "--name=m1", "--initial-cluster-token=fixture")
+                    .flags("--initial-advertise-peer-urls=http://m1.invalid:2380")
+                    .start()) {
+                assertThat(ctl(server, "endpoint", "hashkv", "-w", "json"))
+                        .contains("\"cluster_id\":4547836556260446560,", "\"member_id\":5729486044843231414,")
+                        .contains("\"hash\":3152700211,", "\"revision\":7,");
+                assertThat(ctl(server, "get", "k", "--prefix")).isEqualTo("k0\nv6\nk1\nv4\nk2\nv5\n");
+            }
         }
     }
 

@@ -51,6 +51,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatCoordinatesInstances() throws IOException, InterruptedException {
+        assertThat(run("8d32645e", "Coordination")).containsExactly("token", "true", "nodes/a", "a", "PT5M");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -65,7 +70,8 @@ class ReleasedProgramsTest {
                         work.toString(),
                         PROGRAMS.resolve("Readme.java").toString(),
                         PROGRAMS.resolve("Configured.java").toString(),
-                        PROGRAMS.resolve("Recipes.java").toString());
+                        PROGRAMS.resolve("Recipes.java").toString(),
+                        PROGRAMS.resolve("Coordination.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
