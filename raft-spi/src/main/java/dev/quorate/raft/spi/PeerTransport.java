@@ -4,6 +4,7 @@ package dev.quorate.raft.spi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.apiguardian.api.API;
 
 /**
@@ -115,6 +116,15 @@ public interface PeerTransport extends AutoCloseable {
      * @throws IOException if an address is not available
      */
     void start(Receiver receiver) throws IOException;
+
+    /**
+     * Sets a check of each process that connects with the id of this cluster, before its messages are delivered. Once
+     * the check has returned false, the transport neither sends nor receives. Must be called before {@link #start}. By
+     * default nothing is checked.
+     *
+     * @param check called with the member id of the sender, on any thread
+     */
+    default void checkSenders(LongPredicate check) {}
 
     /**
      * Adds a member or changes its addresses.

@@ -24,10 +24,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -36,13 +37,20 @@ import org.slf4j.Logger;
  * <p>Such a member derives its former id from its settings, but has forgotten its votes and the writes that it
  * confirmed. Only its peers can distinguish it from a new member, and they may start later. So a member of a new
  * cluster asks each peer that appears, and takes part in Raft once enough of them for a majority have answered that it
- * has never started. No election could succeed earlier. Thread-safe.
+ * has never started. No election could succeed earlier. Peers also send that answer unasked, because Raft works over
+ * connections that only one side can open. Thread-safe.
  */
 final class Admission {
     private static final Logger LOG = Logs.of(Admission.class);
     private static final long POLL_MILLIS = 10;
     private static final long RETRY_MILLIS = 100;
     private static final long SUCCESSOR_MILLIS = 500;
+    private static final long CONFIRM_MILLIS = 1_000;
+    private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Call that tells a member that it has never started. etcd and commit 8d32645e neither send nor handle it. */
+    private static final String CONFIRM = "confirm-new-member";
 
     private final long self;
     private final int answersNeeded;
@@ -68,7 +76,12 @@ final class Admission {
      * @return completes when the member may take part in Raft
      */
     static CompletableFuture<Void> await(
-            long self, Set<Long> members, List<String> ownUrls, Peers peers, Environment environment) {
+            ClusterBootstrap.Identity identity,
+            Set<Long> members,
+            List<String> ownUrls,
+            Peers peers,
+            Environment environment) {
+        long self = identity.memberId();
         if (members.size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
@@ -77,11 +90,65 @@ final class Admission {
                 .addKeyValue("local-member-id", Long.toHexString(self))
                 .addKeyValue("peers-needed", admission.answersNeeded)
                 .log("waiting for peers to confirm that this member is new");
-        members.stream().filter(id -> id != self).forEach(id -> {
-            admission.ask(id, new AtomicBoolean());
-            admission.later(SUCCESSOR_MILLIS, () -> admission.askSuccessor(id));
+        List<Long> others = members.stream().filter(id -> id != self).toList();
+        peers.calls().handle(CONFIRM, request -> {
+            others.stream()
+                    .filter(id -> request.equals(confirmation(identity.clusterId(), id, self)))
+                    .forEach(id -> admission.later(0, () -> admission.decide(id, Set.of())));
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        });
+        long warnAt = environment.clock().monotonicNanos() + FIRST_WARNING_NANOS;
+        others.forEach(id -> {
+            admission.ask(id);
+            admission.later(SUCCESSOR_MILLIS, () -> admission.askSuccessor(id, warnAt));
         });
         return admission.admitted;
+    }
+
+    /**
+     * Tells each connected initial member that it has never started, until all have. It may be unable to ask, as when a
+     * firewall or its certificate lets it only accept connections.
+     *
+     * @param members returns the answer of this member to {@link PeerCallNames#MEMBERS}
+     */
+    static void confirmToPeers(
+            ClusterBootstrap.Identity identity,
+            Supplier<CompletionStage<Bytes>> members,
+            Peers peers,
+            Environment environment) {
+        Runnable round = () -> members.get()
+                .thenApply(answer -> confirm(identity, answer, peers))
+                .whenComplete((pending, failure) -> {
+                    if (failure != null || pending) {
+                        confirmToPeers(identity, members, peers, environment);
+                    }
+                });
+        try {
+            environment.timer().schedule(round, CONFIRM_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("stopped confirming new members");
+        }
+    }
+
+    /** Returns whether an initial member has not started. Members that were added later have no name until they do. */
+    private static boolean confirm(ClusterBootstrap.Identity identity, Bytes members, Peers peers) {
+        Set<Long> started = MemberRecords.startedIds(members);
+        List<Long> pending = MemberRecords.decodeList(members).stream()
+                .filter(member -> !member.name().isEmpty())
+                .map(Member::id)
+                .filter(id -> id != identity.memberId() && !started.contains(id))
+                .toList();
+        for (long id : pending) {
+            if (peers.transport().connectedNanos(id) >= 0) {
+                Bytes request = confirmation(identity.clusterId(), identity.memberId(), id);
+                peers.calls().call(id, CONFIRM, request, RemoteMembers.OPTIONAL_TIMEOUT_NANOS); // retried next round
+            }
+        }
+        return !pending.isEmpty();
+    }
+
+    private static Bytes confirmation(long clusterId, long from, long to) {
+        return Bytes.utf8(Long.toHexString(clusterId) + " " + Long.toHexString(from) + " " + Long.toHexString(to));
     }
 
     /**
@@ -141,12 +208,12 @@ final class Admission {
         return ids;
     }
 
-    private void ask(long peer, AtomicBoolean failureLogged) {
+    private void ask(long peer) {
         if (admitted.isDone()) {
             return;
         }
         if (peers.transport().connectedNanos(peer) < 0) {
-            later(POLL_MILLIS, () -> ask(peer, failureLogged));
+            later(POLL_MILLIS, () -> ask(peer));
             return;
         }
         peers.calls()
@@ -155,23 +222,19 @@ final class Admission {
                 .whenComplete((started, failure) -> {
                     if (failure == null) {
                         later(0, () -> decide(peer, started));
-                        return;
+                    } else {
+                        later(RETRY_MILLIS, () -> ask(peer));
                     }
-                    if (!failureLogged.getAndSet(true)) {
-                        LOG.atInfo()
-                                .addKeyValue("remote-peer-id", Long.toHexString(peer))
-                                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
-                                .log("failed to ask a peer whether this member is new; retrying");
-                    }
-                    later(RETRY_MILLIS, () -> ask(peer, failureLogged));
                 });
     }
 
     /**
      * Asks at the URL of a peer without a connection. A member that has replaced the peer has another id, so it never
      * connects. Its answer can only refuse this member, because it may also come from another cluster.
+     *
+     * @param warnAt monotonic time from which a failure is logged
      */
-    private void askSuccessor(long peer) {
+    private void askSuccessor(long peer, long warnAt) {
         if (admitted.isDone()) {
             return;
         }
@@ -187,9 +250,24 @@ final class Admission {
                     } else if (failure == null && started.contains(self)) {
                         later(0, () -> decide(peer, started));
                     } else {
-                        later(SUCCESSOR_MILLIS, () -> askSuccessor(peer));
+                        long next = failure == null ? warnAt : maybeWarn(peer, failure, warnAt);
+                        later(SUCCESSOR_MILLIS, () -> askSuccessor(peer, next));
                     }
                 });
+    }
+
+    /** Returns the time of the next warning. */
+    private long maybeWarn(long peer, Throwable failure, long warnAt) {
+        long now = environment.clock().monotonicNanos();
+        if (now - warnAt < 0 || admitted.isDone() || answered.contains(peer)) {
+            return warnAt;
+        }
+        LOG.atWarn()
+                .addKeyValue("remote-peer-id", Long.toHexString(peer))
+                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
+                .log("cannot ask a peer whether this member is new, so it does not vote yet; start that peer, or check"
+                        + " that it accepts the connections and the certificate of this member");
+        return now + WARNING_INTERVAL_NANOS;
     }
 
     /** Runs on the timer thread. A late answer is ignored: by then this member may have published itself. */

@@ -4,6 +4,10 @@ package dev.quorate.server.boot;
 import dev.quorate.api.model.Member;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
@@ -71,6 +75,41 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         checkLearners(config, members);
         long clusterId = MemberIds.ofCluster(members.stream().map(Member::id).toList());
         return new ClusterBootstrap(new Identity(byName(members, config.name()).id(), clusterId), members, members);
+    }
+
+    /**
+     * Returns the initial members if a crash has left only some of their entries in the WAL, and otherwise none. The
+     * cluster id is the hash of the initial member ids, so it shows whether the entries are complete.
+     *
+     * @throws BootException if entries are missing, and the configuration describes another cluster
+     */
+    static List<Member> membersOfTornLog(MemberConfig config, Identity identity, StoredLog log) {
+        if (log.state().term() != 1 || log.snapshot().index() != 0) {
+            return List.of();
+        }
+        List<Long> added = new ArrayList<>();
+        for (Entry entry : log.entries()) {
+            ConfChange change = entry.type() == EntryType.CONF_CHANGE ? ConfChange.decode(entry.data()) : null;
+            if (change == null || change.type() != ConfChange.Type.ADD_NODE) {
+                return List.of(); // not the first write
+            }
+            if (entry.index() <= log.state().commit()) {
+                added.add(change.nodeId());
+            }
+        }
+        if (MemberIds.ofCluster(added) == identity.clusterId()) {
+            return List.of();
+        }
+        List<Member> configured = members(config, config.seeds());
+        if (MemberIds.ofCluster(configured.stream().map(Member::id).toList()) == identity.clusterId()) {
+            return configured;
+        }
+        if (MemberIds.isRandom(identity.memberId())) {
+            return List.of(); // the cluster id is random too
+        }
+        throw new BootException("the WAL of data dir " + config.storage().dataDir() + " lacks some of the initial"
+                + " members, as after a crash during the first startup: start this member with the --initial-cluster"
+                + " and --initial-cluster-token that its cluster was bootstrapped with");
     }
 
     private static ClusterBootstrap ofNew(MemberConfig config, RemoteMembers others) {

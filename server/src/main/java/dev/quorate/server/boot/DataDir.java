@@ -39,6 +39,7 @@ import org.slf4j.Logger;
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/key-index     the saved key index of a large store
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
+ * DATA/member/split-brain   empty; the member does not start, see {@link LostDataGuard}
  * DATA/member/LOCK          locked while a process runs on it
  * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
@@ -209,6 +210,10 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    Path splitBrainMark() {
+        return member.resolve("split-brain");
+    }
+
     /** Returns the file of the saved key index. */
     public IndexFile indexFile() {
         return new KeyIndexFile(member);
@@ -218,6 +223,7 @@ public final class DataDir implements AutoCloseable {
     public void clear() {
         try {
             indexFile().delete();
+            Files.deleteIfExists(splitBrainMark());
             for (String engine : StoreFolders.engines(member)) {
                 StoreFolders.delete(member, engine);
             }

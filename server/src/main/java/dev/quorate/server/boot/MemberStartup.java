@@ -160,6 +160,7 @@ final class MemberStartup {
             return peers.open(new ClusterBootstrap.Identity(id, 0), peerTls, PeerObserver.NONE);
         });
         StoredMember stored = openStorage(() -> autopilot.cluster(remote));
+        LostDataGuard.refuseIfMarked(stored.dataDir());
         steps.completed("open storage and read log");
         parts.own(threads); // again, to be closed before the storage that its tasks read
         SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
@@ -200,6 +201,7 @@ final class MemberStartup {
             RestoredHashes.check(stored, restored, remote);
             steps.completed("check for corruption");
         }
+        LostDataGuard.install(stored, start.log(), restored, ports.peers().transport(), lifecycle);
         Set<Long> asked =
                 autopilot.founders().isEmpty() ? start.membersBeforeFirstElection() : Set.of(); // a random id is new
         RaftNode node = join(stored, start, asked, assembly, ports, threads, actions);
@@ -291,9 +293,12 @@ final class MemberStartup {
             Peers peers,
             boolean reachable) {
         Membership membership = Membership.restore(stored.engine());
-        RaftBootstrap start = stored.raftBootstrap(
-                        restored.restoredIndex(), restored.stateMachine().confState())
-                .completedWith(founders);
+        RaftBootstrap found = stored.raftBootstrap(
+                restored.restoredIndex(), restored.stateMachine().confState());
+        RaftBootstrap start = found.completedWith(
+                founders.isEmpty()
+                        ? ClusterBootstrap.membersOfTornLog(config, stored.identity(), found.log())
+                        : founders);
         List<dev.quorate.api.model.Member> others = stored.initialPeers(membership.members());
         if (!reachable && !others.isEmpty()) {
             throw new BootException("no other member can be reached: "
@@ -332,6 +337,7 @@ final class MemberStartup {
                 ports.peers().calls());
         RaftNode node = startRaft(stored, volume, start, asked, assembly, ports, threads);
         restored.join(node);
+        Admission.confirmToPeers(stored.identity(), restored::membersForPeers, ports.peers(), ports.environment());
         restored.requireForReadiness(clients::areOpen);
         restored.stallDetector().watch("raft_ticks", threads.ticks());
         parts.own(restored::stop);
@@ -370,11 +376,7 @@ final class MemberStartup {
             V2Filter state = new V2Filter(restored.stateMachine(), v2.mayBeDiscarded(), lifecycle);
             peerPorts.close();
             CompletableFuture<Void> admission = Admission.await(
-                    stored.identity().memberId(),
-                    asked,
-                    config.peers().advertiseUrls(),
-                    ports.peers(),
-                    ports.environment());
+                    stored.identity(), asked, config.peers().advertiseUrls(), ports.peers(), ports.environment());
             LogLimits limits = volume.fit(StoredMember.logLimits(config, memory));
             return parts.own(assembly.startRaft(start.log(), log, limits, state, admission));
         } catch (IOException e) {

@@ -62,7 +62,7 @@ public final class PeerCallHandlers {
 
     public PeerCallHandlers(Membership membership, PeerCalls calls) {
         this.membership = membership;
-        calls.handle(PeerCallNames.MEMBERS, request -> serve(this::members));
+        calls.handle(PeerCallNames.MEMBERS, request -> members());
         calls.handle(PeerCallNames.VERSION, request -> completed(versions().encode()));
         calls.handle(PeerCallNames.PROMOTE, request -> serve(services -> promote(services, request)));
         calls.handle(PeerCallNames.PROMOTE_AS, request -> serve(services -> promoteAs(services, request)));
@@ -84,11 +84,11 @@ public final class PeerCallHandlers {
     }
 
     /** Waits for the replay of the log, since a member with an empty directory trusts the answer. */
-    private CompletableFuture<Bytes> members(HandlerServices services) {
-        return afterCatchUp(
+    public CompletionStage<Bytes> members() {
+        return serve(services -> afterCatchUp(
                 services,
                 () -> completed(MemberRecords.encodeAll(
-                        membership.members(), id -> membership.hasStarted(id) || alsoStarted.contains(id))));
+                        membership.members(), id -> membership.hasStarted(id) || alsoStarted.contains(id)))));
     }
 
     private VersionsRecord versions() {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class InboundMessageFilter {
     private final Set<Long> removedMembers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean localRemovalReported = new AtomicBoolean();
     private volatile @Nullable GuardedReceiver receiver;
+    private volatile LongPredicate senderCheck = sender -> true;
     private volatile boolean closed;
 
     /**
@@ -50,6 +52,17 @@ public final class InboundMessageFilter {
     /** Sets the receiver. Must be called before the first message arrives. */
     public void open(Receiver target) {
         receiver = new GuardedReceiver(target);
+    }
+
+    void checkSenders(LongPredicate check) {
+        senderCheck = check;
+    }
+
+    /** Called when a process has connected with the id of this cluster. Closes this filter if it fails the check. */
+    public void connected(long senderId) {
+        if (!closed && !senderCheck.test(senderId)) {
+            close();
+        }
     }
 
     void removeMember(long memberId) {

@@ -88,6 +88,9 @@ final class PeerService {
             return Optional.of(Rejection.STOPPED);
         }
         Optional<Rejection> rejection = context.identity().reject(headers);
+        if (rejection.isEmpty() || rejection.get() == Rejection.RECEIVER_MISMATCH) {
+            context.filter().connected(IdentityMetadata.sender(headers).orElseThrow());
+        }
         if (rejection.isPresent()) {
             return rejection;
         }

@@ -196,6 +196,7 @@ final class PeerServer {
     }
 
     private void introduce(long id, HttpServerRequest request) {
+        context.filter().connected(id);
         String urls = request.getHeader(IdentityHeaders.URLS);
         if (urls != null && !urls.isEmpty()) {
             registry.introduce(id, urls);
