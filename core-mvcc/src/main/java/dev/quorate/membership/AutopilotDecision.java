@@ -3,6 +3,7 @@ package dev.quorate.membership;
 
 import dev.quorate.api.model.Member;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public record AutopilotDecision(
      * A member. Both times begin anew with each leader.
      *
      * @param inContact whether it has answered recently
-     * @param keptUpMillis how long it has had the committed entries without a break
+     * @param keptUpMillis how long it has had the committed entries without a break; 0 until it has applied them
      */
     public record Peer(Member member, boolean inContact, long silentMillis, long keptUpMillis) {}
 
@@ -72,7 +73,7 @@ public record AutopilotDecision(
                 .or(() -> predecessor(applicant)
                         .map(peer -> "member " + describe(peer.member) + " has the name or a URL of "
                                 + describe(applicant) + ", and is replaced only when it is out of contact"))
-                .or(() -> hasRoomFor(applicant)
+                .or(() -> hasRoomFor(applicant) || longestSilentLearner().isPresent()
                         ? Optional.empty()
                         : Optional.of("the cluster has its " + learnersMax + " learners: raise max-learners"));
     }
@@ -89,7 +90,9 @@ public record AutopilotDecision(
         if (former == null) {
             return hasRoomFor(applicant)
                     ? action(new MembershipChange.Add(applicant), applicant, "it has asked to join")
-                    : Optional.empty();
+                    : longestSilentLearner()
+                            .flatMap(peer -> removal(
+                                    peer, "it is out of contact, and " + describe(applicant) + " needs its place"));
         }
         return former.member.id() != applicant.id() && former.silentMillis >= stableMillis
                 ? removal(former, "it is out of contact, and " + describe(applicant) + " takes its place")
@@ -116,6 +119,12 @@ public record AutopilotDecision(
                 .filter(peer -> peer.member.name().equals(applicant.name())
                         || !Collections.disjoint(peer.member.peerUrls(), applicant.peerUrls()))
                 .min((some, other) -> Long.compare(some.silentMillis, other.silentMillis));
+    }
+
+    private Optional<Peer> longestSilentLearner() {
+        return peers.stream()
+                .filter(peer -> peer.member.learner() && !isSeed(peer.member) && peer.silentMillis >= stableMillis)
+                .max(Comparator.comparingLong(Peer::silentMillis));
     }
 
     private boolean hasRoomFor(Member applicant) {

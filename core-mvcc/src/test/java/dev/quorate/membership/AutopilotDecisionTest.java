@@ -95,6 +95,18 @@ final class AutopilotDecisionTest {
     }
 
     @Test
+    void givesThePlaceOfTheLongestSilentLearnerToAnApplicant() {
+        Member applicant = learner(7, "f");
+        Peer longest = silent(learner(6, "e"), STABLE + 1);
+        AutopilotDecision full =
+                view(List.of(applicant), up(A), up(B), silent(NEW_C, 2 * STABLE), silent(D, STABLE), longest);
+        assertThat(change(full)).contains(new Remove(6));
+        assertThat(full.obstacle(applicant)).isEmpty();
+        assertThat(change(view(List.of(applicant), up(A), up(B), silent(D, STABLE - 1))))
+                .isEmpty();
+    }
+
+    @Test
     void changesNothingWithoutAMajorityOfTheVotersInContact() {
         AutopilotDecision view = view(List.of(D), up(A), silent(B, STABLE), up(NEW_C));
         assertThat(change(view)).isEmpty();
