@@ -283,6 +283,11 @@ public final class RaftCore {
         return state.log().lastIndex();
     }
 
+    /** Returns the term of the last entry. */
+    public long lastTerm() {
+        return state.log().lastTerm();
+    }
+
     public long commitIndex() {
         return state.log().committed();
     }

@@ -28,6 +28,17 @@ public final class SimulatedDisk {
     }
 
     /**
+     * Creates a disk whose log begins with a snapshot.
+     *
+     * @param memberId id of its member
+     * @param start the snapshot
+     */
+    public SimulatedDisk(long memberId, SnapshotMark start) {
+        this(memberId);
+        mark = start;
+    }
+
+    /**
      * Returns the member id.
      *
      * @return the id

@@ -133,6 +133,15 @@ public interface Consensus extends AutoCloseable {
     ConsensusStatus status();
 
     /**
+     * Returns the term of the last entry in the log. Does not block.
+     *
+     * @return the term; by default the current one, which is an upper bound
+     */
+    default long lastTerm() {
+        return status().term();
+    }
+
+    /**
      * Returns the workers that have pending work but make no progress, because the disk or the state machine hangs. The
      * limit is an election timeout for the log, and a request timeout for the state machine. Inexpensive.
      *
