@@ -78,27 +78,30 @@ final class SpaceMember {
     private @Nullable Object callEngine(Object self, Method method, Object @Nullable [] arguments)
             throws ReflectiveOperationException {
         switch (method.getName()) {
-            case "sizeOnDisk":
+            case "sizeOnDisk" -> {
                 return size;
-            case "sizeInUse", "uncompressedSize":
+            }
+            case "sizeInUse", "uncompressedSize" -> {
                 return used;
-            case "diskBytesNeeded":
+            }
+            case "diskBytesNeeded" -> {
                 return size - flushedSize;
-            case "compact":
+            }
+            case "compact" -> {
                 size = used;
                 flushedSize = size;
-                return null;
-            case "flush":
-                flushedSize = size;
-                return null;
-            case "write":
+            }
+            case "flush" -> flushedSize = size;
+            case "write" -> {
                 method.invoke(rows, arguments);
                 used = rows.sizeInUse() * SCALE;
                 size = Math.max(size, used);
-                return null;
-            default:
+            }
+            default -> {
                 return method.invoke(rows, arguments);
+            }
         }
+        return null;
     }
 
     long reserve() {
