@@ -98,6 +98,7 @@ test('the view of the cluster', async (t) => {
       [/^The certificate CN=a in a.crt is valid only until Fri, 02 Jan 1970/, (n) => [['quorate_certificate_expiry_timestamp_seconds', 86400, certificate, true],
         ['quorate_certificate_renew_by_timestamp_seconds', n ? 1 : 1e11, certificate, true]]],
       [/^On this member, no file. Remedy: add it/, (n) => n ? [['quorate_certificate_problem', 1, { problem: 'no file', remedy: 'add it' }, true]] : []],
+      [/^On this member, data is kept. Remedy: read it/, (n) => n ? [['quorate_autopilot_problem', 1, { problem: 'data is kept', remedy: 'read it' }, true]] : []],
     ]) {
       assert.equal(await found(figures(0)), '');
       assert.match(await found(figures(1)), text);

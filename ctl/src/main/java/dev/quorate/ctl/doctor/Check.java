@@ -17,7 +17,8 @@ enum Check {
     HISTORY("compact, and set or shorten --auto-compaction-retention"),
     DISK("give the member a faster disk, or one of its own"),
     BACKUP("give all members a writable --backup-dir with free space; the log names the cause"),
-    CERTIFICATES("renew it; if it is an authority that is no longer needed, remove it from its file");
+    CERTIFICATES("renew it; if it is an authority that is no longer needed, remove it from its file"),
+    AUTOPILOT("see the log of the member");
 
     final String remedy;
 

@@ -50,6 +50,8 @@ record MemberChecks(String name, Findings findings) {
         expiry(others, nowSeconds);
         metrics.named("quorate_certificate_problem")
                 .forEach(one -> findings.problem(Check.CERTIFICATES, name, one.label("problem"), one.label("remedy")));
+        metrics.named("quorate_autopilot_problem")
+                .forEach(one -> findings.problem(Check.AUTOPILOT, name, one.label("problem"), one.label("remedy")));
     }
 
     void lag(double entries) {

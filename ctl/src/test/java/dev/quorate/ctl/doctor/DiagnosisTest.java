@@ -126,6 +126,9 @@ class DiagnosisTest {
                 "quorate_memory_limit_bytes{share=\"keys\"} 1e+03",
                 "etcd_mvcc_db_total_size_in_use_in_bytes " + (small ? 500 : 501),
                 "etcd_debugging_mvcc_keys_total 100",
+                fault(Check.AUTOPILOT, id) == 1
+                        ? "quorate_autopilot_problem{problem=\"split\",remedy=\"choose\"} 1"
+                        : "",
                 "etcd_debugging_mvcc_compact_revision 1000",
                 "etcd_debugging_mvcc_current_revision " + (small ? 9999 : 1200 + history),
                 "etcd_disk_wal_fsync_duration_seconds_count " + sync[0],

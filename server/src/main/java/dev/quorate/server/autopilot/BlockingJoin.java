@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** Leads the starting thread through the {@link JoinProtocol}, with a peer port that belongs to no cluster. */
@@ -21,19 +22,20 @@ public final class BlockingJoin {
     /**
      * Returns when Raft may start.
      *
+     * @param backups describes a backup of this cluster; empty if there is none
      * @param port creates a transport for a member id, with the cluster id 0
      */
-    public static void await(SeedCalls seeds, Actions actions, LongFunction<Peers> port, StartWaits waits) {
-        JoinProtocol lobby = new JoinProtocol(seeds, actions);
-        await(lobby.checkRemoval(), waits);
+    public static void await(SeedCalls seeds, Supplier<String> backups, LongFunction<Peers> port, StartWaits waits) {
+        JoinProtocol protocol = new JoinProtocol(seeds, backups);
+        await(protocol.checkRemoval(), waits);
         if (!seeds.self.isWaiting()) {
             return;
         }
         Peers peers = port.apply(seeds.self.now().id());
         try (PeerTransport transport = peers.transport()) {
-            peers.calls().handle(Report.CALL, lobby::answer);
+            peers.calls().handle(Report.CALL, protocol::answer);
             transport.start(new NoRaft());
-            await(lobby.await(), waits);
+            await(protocol.await(), waits);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,6 +6,9 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.autopilot.History.Fork;
+import dev.quorate.server.autopilot.History.Position;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.apiguardian.api.API;
@@ -15,14 +18,21 @@ import org.jspecify.annotations.Nullable;
  * The record that binds a member id to a data directory. Instances also send it to each other. Immutable.
  *
  * @param self id, name and peer URLs, as a learner
- * @param clusterId 0 in the stage {@code EMPTY}
+ * @param history has the cluster id 0 in the stage {@code EMPTY}. Its end is stored only with data that is set aside
  * @param members the founders, or the members at the time of the join; in the answer of a member, the current ones
  * @param founder whether the log begins with the entries that add {@code members}
  * @param agreedSeeds the last list that all seeds have reported; empty if there is none
+ * @param forceSeen whether {@code force-new-cluster} was set at the last start, so that it no longer acts
  */
 @API(status = API.Status.INTERNAL)
 public record Instance(
-        Member self, Stage stage, long clusterId, List<Member> members, boolean founder, String agreedSeeds) {
+        Member self,
+        Stage stage,
+        History history,
+        List<Member> members,
+        boolean founder,
+        String agreedSeeds,
+        boolean forceSeen) {
     /** How far an instance has come. The order is stored. */
     public enum Stage {
         /** Has never belonged to a cluster. */
@@ -39,8 +49,21 @@ public record Instance(
         return self.id();
     }
 
-    Instance in(Stage next, long cluster, List<Member> known, boolean founds) {
-        return new Instance(self, next, cluster, known, founds, agreedSeeds);
+    public long clusterId() {
+        return history.clusterId();
+    }
+
+    /** Returns whether the instance has, or has had, the log of a cluster. */
+    boolean hasData() {
+        return stage == Stage.MEMBER || stage == Stage.REJOINING;
+    }
+
+    Instance in(Stage next, History data, List<Member> known, boolean founds) {
+        return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen);
+    }
+
+    Instance with(History data) {
+        return in(stage, data, members, founder);
     }
 
     boolean lists(long id) {
@@ -48,14 +71,28 @@ public record Instance(
     }
 
     Bytes encode() {
-        return new ProtoWriter()
+        ProtoWriter out = new ProtoWriter()
                 .bytes(1, MemberRecords.encode(self))
                 .varint(2, stage.ordinal())
-                .varint(3, clusterId)
+                .varint(3, clusterId())
                 .bytes(4, MemberRecords.encodeAll(members))
                 .bool(5, founder)
                 .string(6, agreedSeeds)
-                .toBytes();
+                .bool(7, forceSeen);
+        history.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
+        if (history.end() != null) {
+            out.bytesAlways(9, new Fork(0, 0, history.end()).encode());
+        }
+        return out.toBytes();
+    }
+
+    /** Returns null if the bytes are no record. */
+    static @Nullable Instance tryDecode(Bytes bytes) {
+        try {
+            return decode(bytes);
+        } catch (RuntimeException e) {
+            return null;
+        }
     }
 
     /** Throws an unchecked exception if the bytes are no record. */
@@ -66,6 +103,9 @@ public record Instance(
         List<Member> members = List.of();
         boolean founder = false;
         String agreedSeeds = "";
+        boolean forceSeen = false;
+        List<Fork> forks = new ArrayList<>();
+        @Nullable Position end = null;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
@@ -74,9 +114,13 @@ public record Instance(
                 case 4 -> members = MemberRecords.decodeList(in.bytes());
                 case 5 -> founder = in.bool();
                 case 6 -> agreedSeeds = in.string();
+                case 7 -> forceSeen = in.bool();
+                case 8 -> forks.add(Fork.decode(in.bytes()));
+                case 9 -> end = Fork.decode(in.bytes()).end();
                 default -> in.skip();
             }
         }
-        return new Instance(Objects.requireNonNull(self), stage, clusterId, members, founder, agreedSeeds);
+        History history = new History(clusterId, List.copyOf(forks), end);
+        return new Instance(Objects.requireNonNull(self), stage, history, members, founder, agreedSeeds, forceSeen);
     }
 }

@@ -4,10 +4,18 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalOptions;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.server.datadir.RecoveredLog;
+import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * DATA/member/autopilot       the record
- * DATA/member.removed/ID/     a former member, until its successor ID has caught up
+ * DATA/member.removed/ID/     a former member, until its successor ID has caught up and has all of its writes
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
@@ -31,17 +39,21 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     private final Path aside;
     private final Supplier<Runnable> locking;
     private final BooleanSupplier holdsData;
+    private final Supplier<@Nullable SurvivorLog> reader;
     private Runnable unlock;
 
     /**
      * Locks the directory until {@link #close}. Afterwards the member holds the lock, and the files stay in use.
      *
      * @param locking creates and locks {@code member}, and returns what unlocks it
+     * @param reader reads the log; it takes the lock itself
      */
-    public InstanceFolder(Path data, Supplier<Runnable> locking, BooleanSupplier holdsData) {
+    public InstanceFolder(
+            Path data, Supplier<Runnable> locking, BooleanSupplier holdsData, Supplier<@Nullable SurvivorLog> reader) {
         this.data = data;
         this.locking = locking;
         this.holdsData = holdsData;
+        this.reader = reader;
         member = data.resolve("member");
         aside = data.resolve("member.removed");
         unlock = locking.get();
@@ -49,10 +61,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
     @Override
     public @Nullable Bytes read() {
-        return read(member.resolve(RECORD));
-    }
-
-    private @Nullable Bytes read(Path file) {
+        Path file = member.resolve(RECORD);
         try {
             return Files.notExists(file) ? null : Bytes.wrap(Files.readAllBytes(file));
         } catch (IOException e) {
@@ -75,6 +84,51 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     @Override
+    public synchronized @Nullable SurvivorLog readLog() {
+        close();
+        SurvivorLog log = reader.get();
+        unlock = locking.get();
+        return log;
+    }
+
+    @Override
+    public synchronized void replaceLog(Bytes record, SurvivorLog old, StoredLog next) {
+        Instance ids = Instance.decode(record);
+        Bytes membership = old.rows().snapshotFileContent();
+        try {
+            Path made = RecoveredLog.create(member);
+            DurableFiles.createPrivateDirectories(made.resolve("wal"));
+            WalOptions options = WalOptions.of(made.resolve("wal"), member.resolve("snap"), membership);
+            try (Wal wal = Wal.create(options, ids.id(), ids.clusterId())) {
+                if (next.snapshot().index() > 0) {
+                    wal.install(new Snapshot(next.snapshot(), membership));
+                }
+                wal.append(next.entries(), next.state());
+            }
+            DurableFiles.write(made.resolve(RECORD), record.toArray());
+            RecoveredLog.commit(member);
+        } catch (IOException e) {
+            throw failure("write to", e);
+        }
+        close();
+        unlock = locking.get(); // installs the new files
+    }
+
+    /** Records a forced recovery without the autopilot, if the directory has a record. The cluster id stays. */
+    public static void recordFork(Path data, SurvivorLog log) {
+        Path file = data.resolve("member").resolve(RECORD);
+        try {
+            Instance stored = Files.exists(file) ? Instance.tryDecode(Bytes.wrap(Files.readAllBytes(file))) : null;
+            if (stored != null) {
+                History forked = stored.history().forkedAt(log, log.commitIndex(), stored.clusterId());
+                DurableFiles.write(file, stored.with(forked).encode().toArray());
+            }
+        } catch (IOException e) {
+            throw new AutopilotException("cannot record force-new-cluster in " + file + ": " + FailureText.of(e));
+        }
+    }
+
+    @Override
     public synchronized void setAside(long id) {
         close(); // Windows renames no folder with an open file
         try {
@@ -88,28 +142,39 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     @Override
-    public @Nullable Bytes readAside() {
-        if (Files.notExists(aside)) {
-            return null;
-        }
-        try (Stream<Path> folders = Files.list(aside)) {
-            List<Path> records = folders.map(folder -> folder.resolve(RECORD))
-                    .filter(Files::exists)
-                    .toList();
-            return records.isEmpty() ? null : read(records.get(0));
+    public SortedMap<String, Bytes> readAside() {
+        SortedMap<String, Bytes> records = new TreeMap<>();
+        try {
+            for (Path folder : list(aside)) {
+                if (Files.exists(folder.resolve(RECORD))) {
+                    records.put(folder.toString(), Bytes.wrap(Files.readAllBytes(folder.resolve(RECORD))));
+                }
+            }
+            return records;
         } catch (IOException e) {
             throw failure("read", e);
         }
     }
 
+    /** The record goes last, so that an interrupted deletion is repeated. */
     @Override
-    public boolean deleteAside() {
+    public void deleteAside(String place) {
+        Path folder = aside.getFileSystem().getPath(place);
         try {
-            boolean exists = Files.exists(aside);
-            DurableFiles.deleteTree(aside);
-            return exists;
+            for (Path file : list(folder)) {
+                if (!file.endsWith(RECORD)) {
+                    DurableFiles.deleteTree(file);
+                }
+            }
+            DurableFiles.deleteTree(list(aside).size() == 1 ? aside : folder);
         } catch (IOException e) {
             throw failure("delete member.removed in", e);
+        }
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
+            return files.toList();
         }
     }
 

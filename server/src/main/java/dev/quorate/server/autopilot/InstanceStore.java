@@ -2,6 +2,9 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.server.node.SurvivorLog;
+import java.util.SortedMap;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +20,19 @@ public interface InstanceStore {
     /** Returns whether there is a log or a store. */
     boolean holdsData();
 
+    /** Reads the Raft log and the members in the store, before the member starts; null if there is no log. */
+    @Nullable
+    SurvivorLog readLog();
+
+    /** Replaces the record and the Raft log together. The new log has the ids of the record. */
+    void replaceLog(Bytes record, SurvivorLog old, StoredLog next);
+
     /** Moves data and record to a place that is named after an id. */
     void setAside(long id);
 
-    /** Returns a record that was set aside; null if there is none. */
-    @Nullable
-    Bytes readAside();
+    /** Returns the records that were set aside, by their place. */
+    SortedMap<String, Bytes> readAside();
 
-    /** Deletes all that was set aside, and returns whether there was any. */
-    boolean deleteAside();
+    /** Deletes the data at one of these places. */
+    void deleteAside(String place);
 }

@@ -3,11 +3,14 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.log.Logs;
 import dev.quorate.membership.AutopilotDecision;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.SurvivorLog;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +26,7 @@ public final class LocalInstance {
     private final InstanceStore store;
     private final LongSupplier random;
     private volatile @Nullable Instance instance; // null while the ids are only in the log
+    private volatile boolean forcing;
 
     /**
      * Reads the record, or stores a random id in an empty directory.
@@ -34,29 +38,30 @@ public final class LocalInstance {
         this.store = store;
         this.random = random;
         seeds = config.seeds();
-        Instance stored = read(store.read());
+        Bytes record = store.read();
+        Instance stored = record == null ? null : decode(record);
+        boolean flag = config.cluster().forceNew();
         if (store.holdsData()) {
-            boolean current = stored != null
-                    && (stored.stage() == Stage.MEMBER
-                            || (stored.stage() == Stage.REJOINING
-                                    && !config.cluster().forceNew()));
-            instance = current ? stored : null;
+            instance = stored != null && stored.hasData() ? stored : null;
+            forcing = flag && (stored == null || !stored.forceSeen());
         } else if (stored != null) {
             instance = stored;
         } else {
-            Instance aside = read(store.readAside());
-            drawId(aside == null ? 0 : aside.clusterId());
+            drawId(store.readAside().values().stream()
+                    .map(aside -> decode(aside).history())
+                    .max(Comparator.comparingInt(history -> history.forks().size()))
+                    .orElse(History.of(0)));
+        }
+        if (flag && !forcing) {
+            dropForce(store.holdsData() ? "it was set at the previous start too" : "this instance has no data");
+        } else if (!flag && instance != null && now().forceSeen()) {
+            update(now());
         }
     }
 
-    private @Nullable Instance read(@Nullable Bytes record) {
-        if (record == null) {
-            return null;
-        }
-        Instance stored;
-        try {
-            stored = Instance.decode(record);
-        } catch (RuntimeException e) {
+    private Instance decode(Bytes record) {
+        Instance stored = Instance.tryDecode(record);
+        if (stored == null) {
             throw new AutopilotException(
                     "the file \"autopilot\" in data dir " + config.storage().dataDir()
                             + " is damaged: delete the data dir if the cluster has a leader, and this instance joins again");
@@ -90,7 +95,7 @@ public final class LocalInstance {
     /** Returns whether the instance has to pass the {@link JoinProtocol} before Raft may start. */
     public boolean isWaiting() {
         Instance now = instance;
-        return now != null && now.stage() != Stage.MEMBER;
+        return forcing || (now != null && now.stage() != Stage.MEMBER);
     }
 
     /**
@@ -105,34 +110,66 @@ public final class LocalInstance {
             if (row != null) {
                 checkOwner(row);
             }
-            update(new Instance(member(memberId), Stage.MEMBER, clusterId, List.of(), false, ""));
+            update(new Instance(member(memberId), Stage.MEMBER, History.of(clusterId), List.of(), false, "", false));
         }
+    }
+
+    /** Returns whether {@code force-new-cluster} is new at this start, and has neither acted nor been dropped. */
+    boolean isForcing() {
+        return forcing;
+    }
+
+    /** Continues a log alone, under a new cluster id. */
+    synchronized void force(SurvivorLog log) {
+        History forked = now().history().forkedAt(log, log.lastIndex(), nextId());
+        Instance next =
+                new Instance(member(log.memberId()), Stage.MEMBER, forked, List.of(), false, now().agreedSeeds(), true);
+        store.replaceLog(next.encode(), log, log.wholeAlone());
+        instance = next;
+        forcing = false;
+    }
+
+    /** Records that {@code force-new-cluster} has no effect, so that it has none at a later start either. */
+    synchronized void dropForce(String reason) {
+        forcing = false;
+        if (instance != null && !now().forceSeen()) {
+            update(now());
+        }
+        Logs.of(LocalInstance.class)
+                .atWarn()
+                .addKeyValue("reason", reason)
+                .log("force-new-cluster has no effect; remove it. It acts again only after a start without it");
     }
 
     /** Called when the id was removed from the cluster. The data stays until a leader has accepted the new id. */
     public synchronized void removed() {
-        drawId(now().clusterId());
+        drawId(now().history());
     }
 
-    private void drawId(long clusterId) {
-        Stage stage = clusterId == 0 ? Stage.EMPTY : Stage.REJOINING;
-        update(new Instance(member(nextId()), stage, clusterId, List.of(), false, ""));
+    private void drawId(History history) {
+        Stage stage = history.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING;
+        update(new Instance(member(nextId()), stage, history.endingAt(null), List.of(), false, "", false));
     }
 
     long nextId() {
         return MemberIds.ofRandom(random.getAsLong());
     }
 
-    synchronized void enter(Stage stage, long clusterId, List<Member> members, boolean founder) {
-        update(now().in(stage, clusterId, members, founder));
+    synchronized void enter(Stage stage, History history, List<Member> members, boolean founder) {
+        update(now().in(stage, history, members, founder));
     }
 
     /** Records that all seeds have reported the list of this instance. */
     synchronized void agree() {
-        Instance now = now();
-        if (!hasAgreed(now)) {
-            update(new Instance(
-                    now.self(), now.stage(), now.clusterId(), now.members(), now.founder(), seeds.toString()));
+        if (!hasAgreed(now())) {
+            update(now(), seeds.toString());
+        }
+    }
+
+    /** Copies the forks of a fellow member. This one lacks them if it has joined without the autopilot. */
+    synchronized void learnForks(History known) {
+        if (known.forks().size() > now().history().forks().size()) {
+            update(now().with(known.endingAt(null)));
         }
     }
 
@@ -141,6 +178,13 @@ public final class LocalInstance {
     }
 
     private void update(Instance next) {
+        update(next, next.agreedSeeds());
+    }
+
+    private void update(Instance from, String agreedSeeds) {
+        boolean forceSeen = config.cluster().forceNew() && !forcing;
+        Instance next = new Instance(
+                from.self(), from.stage(), from.history(), from.members(), from.founder(), agreedSeeds, forceSeen);
         store.write(next.encode());
         instance = next;
     }

@@ -5,8 +5,11 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.replication.Replication;
 import java.util.List;
@@ -22,6 +25,7 @@ public final class MemberAutopilot {
     /** A seed with a wrong volume must not stop the others while they elect a leader. */
     private static final int ELECTIONS_BEFORE_CONFLICT = 5;
 
+    private static final int ELECTIONS_BETWEEN_CHECKS = 5; // of data that is kept
     private static final int TICKS_PER_ELECTION = 4;
 
     private final SeedCalls seeds;
@@ -34,22 +38,26 @@ public final class MemberAutopilot {
     private final FaultHandler faults;
     private final CompletableFuture<Void> voting = new CompletableFuture<>();
     private volatile @Nullable MembershipReconciler duties;
+    private volatile boolean applying = true;
+    private volatile boolean keepsOldData;
 
     // Confined to the timer.
+    private long ticks;
+    private long earlierCommitIndex; // one election timeout ago
     private int leaderlessTicks;
     private boolean asking;
 
     /** Registers the call of other instances. Called after {@link LocalInstance#adopt}, before the transport starts. */
-    public MemberAutopilot(
-            SeedCalls seeds, Actions actions, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
+    public MemberAutopilot(SeedCalls seeds, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
         this.seeds = seeds;
-        this.actions = actions;
+        actions = seeds.actions;
         this.member = member;
         this.peers = peers;
         this.faults = faults;
         self = seeds.self;
         own = self.now();
         membership = member.membership();
+        seeds.reportWith(this::state);
         peers.calls().handle(Report.CALL, this::answer);
     }
 
@@ -60,7 +68,7 @@ public final class MemberAutopilot {
      */
     public CompletableFuture<Void> start() {
         Replication replication = member.replication();
-        MembershipReconciler leading = new MembershipReconciler(seeds, actions, member);
+        MembershipReconciler leading = new MembershipReconciler(seeds, member);
         duties = leading;
         CompletableFuture<Void> published = member.publish();
         long millis = Math.max(1, self.electionMillis() / TICKS_PER_ELECTION);
@@ -81,17 +89,37 @@ public final class MemberAutopilot {
         }
     }
 
+    private boolean hasLeader(ConsensusStatus status) {
+        long leader = status.leaderId();
+        // A learner never campaigns, so it keeps the id of a leader that is gone.
+        return leader == own.id() || (leader != 0 && peers.transport().connectedNanos(leader) >= 0);
+    }
+
+    private Report state() {
+        Instance now = self.now();
+        if (now.stage() != Stage.MEMBER) {
+            return new Report(now, new Report.Status(false, true, false));
+        }
+        Consensus raft = duties == null ? null : member.replication().consensus();
+        Position end = raft == null
+                ? null
+                : new Position(raft.lastTerm(), raft.status().lastIndex());
+        return new Report(
+                now.in(Stage.MEMBER, self.now().history().endingAt(end), membership.members(), false),
+                new Report.Status(raft != null && hasLeader(raft.status()), applying, false));
+    }
+
     private CompletionStage<Bytes> answer(Bytes request) {
-        return seeds.serve(request, asking -> {
-            boolean belongs = asking.clusterId() == 0 || asking.clusterId() == own.clusterId();
+        return seeds.serve(request, report -> {
+            Instance asking = report.instance();
+            boolean rejoins = asking.stage() == Stage.REJOINING;
+            boolean belongs = asking.clusterId() == 0
+                    || (rejoins
+                            ? self.now().history().contains(asking.history())
+                            : asking.clusterId() == own.clusterId());
             boolean removed = belongs && membership.isRemoved(asking.id());
             MembershipReconciler leading = duties;
-            String obstacle = leading != null && belongs && !removed ? leading.heard(asking) : "";
-            Instance now = self.now();
-            Instance current = now.stage() == Stage.MEMBER
-                    ? now.in(Stage.MEMBER, own.clusterId(), membership.members(), false)
-                    : now;
-            return new Report(current, "", "", removed, obstacle);
+            return state().asResponse(removed, leading != null && belongs && !removed ? leading.heard(asking) : "");
         });
     }
 
@@ -100,9 +128,17 @@ public final class MemberAutopilot {
             return;
         }
         leading.tick();
-        long leader = replication.consensus().status().leaderId();
-        // A learner never campaigns, so it keeps the id of a leader that is gone.
-        if (leader != own.id() && (leader == 0 || peers.transport().connectedNanos(leader) < 0)) {
+        ConsensusStatus status = replication.consensus().status();
+        if (++ticks % TICKS_PER_ELECTION == 0) {
+            applying = !published.isDone() || status.appliedIndex() < earlierCommitIndex;
+            earlierCommitIndex = status.commitIndex();
+            seeds.problems.expire();
+        }
+        if (keepsOldData && ticks % (ELECTIONS_BETWEEN_CHECKS * TICKS_PER_ELECTION) == 0) {
+            keepsOldData = false;
+            member.runMaintenance(this::deleteOldData);
+        }
+        if (!hasLeader(status)) {
             if (++leaderlessTicks % TICKS_PER_ELECTION == 0 && !asking) {
                 asking = true;
                 seeds.survey(this::lookForCluster);
@@ -121,22 +157,37 @@ public final class MemberAutopilot {
             seeds.waitFor("the promotion of this seed; the log of the leader says what hinders it");
         } else {
             voting.complete(null);
-            member.runMaintenance(() -> {
-                if (self.store().deleteAside()) {
-                    actions.report(Actions.Kind.DELETE_OLD_DATA, row.name(), "the new member has caught up");
-                }
-            });
+            member.runMaintenance(this::deleteOldData);
         }
+    }
+
+    /** Deletes the data that was set aside, unless it may have the last copy of a write. Called after the catch-up. */
+    private void deleteOldData() {
+        self.store().readAside().forEach((place, record) -> {
+            Instance old = Instance.tryDecode(record);
+            if (old != null && self.now().history().contains(old.history())) {
+                self.store().deleteAside(place);
+                actions.report(Actions.Kind.DELETE_OLD_DATA, own.self().name(), "the new member has caught up");
+            } else {
+                keepsOldData = true;
+                seeds.problems.report(
+                        place + " is kept, since it may have writes that this cluster lacks",
+                        "to read it, copy it to NEW/member and start \"quorated --data-dir=NEW --force-new-cluster\""
+                                + " with other ports and without the autopilot. Delete it when it is no longer needed");
+            }
+        });
     }
 
     private void lookForCluster(SeedResponses survey) {
         asking = false;
-        if (leaderlessTicks == 0) {
+        boolean settled = leaderlessTicks >= ELECTIONS_BEFORE_CONFLICT * TICKS_PER_ELECTION;
+        if (leaderlessTicks == 0 || self.isWaiting()) {
             return;
-        } else if (survey.reportsRemovalOf(own) && !self.isWaiting()) {
+        } else if (survey.reportsRemoval()
+                || (settled && survey.supersedes(state().instance().history()))) {
             faults.fail(new MemberRemovedException());
             return;
-        } else if (leaderlessTicks >= ELECTIONS_BEFORE_CONFLICT * TICKS_PER_ELECTION) {
+        } else if (settled) {
             survey.conflict(own).ifPresent(faults::fail);
         }
         for (Instance seed : survey.instances()

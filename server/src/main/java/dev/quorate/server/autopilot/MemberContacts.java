@@ -7,6 +7,7 @@ import dev.quorate.raft.spi.MemberProgress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What a leader has heard from its members in one term. Not thread-safe. */
 final class MemberContacts {
@@ -25,7 +26,8 @@ final class MemberContacts {
         this.electionMillis = electionMillis;
     }
 
-    List<Peer> sample(List<Member> members, List<MemberProgress> progress, long commit, long now) {
+    /** @param applied the members that have applied their log */
+    List<Peer> sample(List<Member> members, List<MemberProgress> progress, Set<Long> applied, long commit, long now) {
         Map<Long, Contact> next = new HashMap<>();
         for (MemberProgress one : progress) {
             Contact last = contacts.getOrDefault(one.memberId(), new Contact(false, now, now));
@@ -43,7 +45,10 @@ final class MemberContacts {
                     Contact contact = next.getOrDefault(member.id(), new Contact(false, now, now));
                     long silent = now - contact.heardMillis;
                     return new Peer(
-                            member, contact.heard && silent < electionMillis, silent, now - contact.behindMillis);
+                            member,
+                            contact.heard && silent < electionMillis,
+                            silent,
+                            applied.contains(member.id()) ? now - contact.behindMillis : 0);
                 })
                 .toList();
     }

@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -56,9 +57,9 @@ final class MembershipReconciler {
 
     private record Applicant(Member member, long askedMillis) {}
 
-    MembershipReconciler(SeedCalls seeds, Actions actions, dev.quorate.server.app.Member member) {
+    MembershipReconciler(SeedCalls seeds, dev.quorate.server.app.Member member) {
         this.seeds = seeds;
-        this.actions = actions;
+        actions = seeds.actions;
         this.member = member;
         self = seeds.self;
         replication = member.replication();
@@ -69,6 +70,9 @@ final class MembershipReconciler {
     synchronized String heard(Instance other) {
         reported.add(other.self().name());
         agreedElsewhere |= self.hasAgreed(other);
+        if (other.lists(self.now().id()) && member.membership().member(other.id()) != null) {
+            self.learnForks(other.history());
+        }
         AutopilotDecision now = view;
         if (now == null || (other.stage() != Stage.EMPTY && other.stage() != Stage.REJOINING)) {
             return "";
@@ -79,7 +83,7 @@ final class MembershipReconciler {
         Member learner =
                 new Member(other.id(), other.self().name(), other.self().peerUrls(), List.of(), true);
         if (applicants.size() < APPLICANTS_MAX || applicants.containsKey(other.id())) {
-            applicants.put(other.id(), new Applicant(learner, millis()));
+            applicants.put(other.id(), new Applicant(learner, seeds.millis()));
         }
         return hindrance.isEmpty() ? now.obstacle(learner).orElse("") : hindrance;
     }
@@ -126,7 +130,7 @@ final class MembershipReconciler {
         if (progress.isEmpty() || !current.equals(contacts)) {
             return;
         }
-        long now = millis();
+        long now = seeds.millis();
         AutopilotDecision decision = look(current, progress, now);
         Optional<Action> action = decision.next();
         boolean agreed = self.hasAgreed(self.now());
@@ -134,7 +138,11 @@ final class MembershipReconciler {
         boolean fresh = last != null && now - surveyMillis < SURVEY_ELECTIONS * self.electionMillis();
         boolean paused = last != null && (!agreed || !last.refusals().isEmpty());
         // An idle cluster is not asked. Before a change it is, since a seed may have turned the autopilot off.
-        if (!fresh && !asking && (last == null || paused || action.isPresent())) {
+        boolean due = !fresh && (last == null || paused || action.isPresent());
+        // A seed that does not vote may have applied its log by now, or belong to another history.
+        boolean lacksVoters =
+                member.membership().voters().size() < self.seeds().members().size();
+        if (!asking && (due || (lacksVoters && now - surveyMillis >= self.electionMillis()))) {
             asking = true;
             seeds.survey(this::surveyed);
         }
@@ -161,7 +169,7 @@ final class MembershipReconciler {
         long commit = replication.consensus().status().commitIndex();
         AutopilotDecision decision = new AutopilotDecision(
                 self.seeds().members(),
-                current.sample(member.membership().members(), progress, commit, now),
+                current.sample(member.membership().members(), progress, caughtUp(), commit, now),
                 applicants.values().stream().map(Applicant::member).toList(),
                 config.learnersMax(),
                 STABLE_ELECTIONS * self.electionMillis(),
@@ -170,10 +178,20 @@ final class MembershipReconciler {
         return decision;
     }
 
+    /** Returns the seeds that have applied their log. The match index shows only that they have received it. */
+    private Set<Long> caughtUp() {
+        return Stream.ofNullable(survey)
+                .flatMap(last -> last.answers().values().stream())
+                .filter(seed -> seed.instance().stage() == Stage.MEMBER
+                        && !seed.status().applying())
+                .map(seed -> seed.instance().id())
+                .collect(Collectors.toSet());
+    }
+
     private void surveyed(SeedResponses result) {
         asking = false;
         survey = result;
-        surveyMillis = millis();
+        surveyMillis = seeds.millis();
         long clusterId = self.now().clusterId();
         result.instances()
                 .filter(seed -> seed.clusterId() == 0 || seed.clusterId() == clusterId)
@@ -213,9 +231,5 @@ final class MembershipReconciler {
                                 .log("autopilot failed to change the membership; the leader decides again");
                     }
                 }));
-    }
-
-    private long millis() {
-        return TimeUnit.NANOSECONDS.toMillis(seeds.clock.monotonicNanos());
     }
 }

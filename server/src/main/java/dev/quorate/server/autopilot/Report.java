@@ -13,12 +13,53 @@ import org.apiguardian.api.API;
  * @param seeds its initial cluster; only in a request
  * @param token its cluster token; only in a request
  * @param removed whether the id in the request was removed from the cluster
- * @param obstacle why the leader does not admit the sender of the request; otherwise empty
+ * @param obstacle why the leader does not admit the sender of the request, or why an empty seed objects to a bootstrap;
+ *     otherwise empty
  */
 @API(status = API.Status.INTERNAL)
-public record Report(Instance instance, String seeds, String token, boolean removed, String obstacle) {
+public record Report(Instance instance, Status status, String seeds, String token, boolean removed, String obstacle) {
     /** Name of the call. */
     public static final String CALL = "autopilot";
+
+    /**
+     * What the sender is doing. All are false for an instance of a release without them.
+     *
+     * @param hasLeader it leads, or is connected to a leader
+     * @param applying it has not applied the log that it has received
+     * @param forcing it is about to force a recovery
+     */
+    record Status(boolean hasLeader, boolean applying, boolean forcing) {}
+
+    Report(Instance instance, Status status) {
+        this(instance, status, "", "", false, "");
+    }
+
+    Report asRequest(String ownSeeds, String ownToken) {
+        return new Report(instance, status, ownSeeds, ownToken, false, "");
+    }
+
+    Report asResponse(boolean callerRemoved, String reason) {
+        return new Report(instance, status, "", "", callerRemoved, reason);
+    }
+
+    /** Returns whether two instances have histories of one cluster, and neither may join the other. */
+    boolean isSplitFrom(Report other) {
+        History own = instance.history();
+        History theirs = other.instance.history();
+        if (theirs.forkFrom(own).isPresent()) {
+            return isBarredFrom(theirs);
+        } else if (own.forkFrom(theirs).isPresent()) {
+            return other.isBarredFrom(own);
+        }
+        return own.clusterId() != theirs.clusterId() && own.isRelatedTo(theirs);
+    }
+
+    /** A member that was added by hand after a recovery without the autopilot does not know that fork. */
+    private boolean isBarredFrom(History newer) {
+        History own = instance.history();
+        return (own.clusterId() != newer.clusterId() || instance.stage() == Instance.Stage.REJOINING)
+                && (status.hasLeader || (own.end() != null && !newer.contains(own)));
+    }
 
     Bytes encode() {
         return new ProtoWriter()
@@ -27,6 +68,9 @@ public record Report(Instance instance, String seeds, String token, boolean remo
                 .string(3, token)
                 .bool(4, removed)
                 .string(5, obstacle)
+                .bool(6, status.hasLeader)
+                .bool(7, status.applying)
+                .bool(8, status.forcing)
                 .toBytes();
     }
 
@@ -37,6 +81,9 @@ public record Report(Instance instance, String seeds, String token, boolean remo
         String token = "";
         boolean removed = false;
         String obstacle = "";
+        boolean hasLeader = false;
+        boolean applying = false;
+        boolean forcing = false;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> instance = in.bytes();
@@ -44,9 +91,13 @@ public record Report(Instance instance, String seeds, String token, boolean remo
                 case 3 -> token = in.string();
                 case 4 -> removed = in.bool();
                 case 5 -> obstacle = in.string();
+                case 6 -> hasLeader = in.bool();
+                case 7 -> applying = in.bool();
+                case 8 -> forcing = in.bool();
                 default -> in.skip();
             }
         }
-        return new Report(Instance.decode(instance), seeds, token, removed, obstacle);
+        Status status = new Status(hasLeader, applying, forcing);
+        return new Report(Instance.decode(instance), status, seeds, token, removed, obstacle);
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,10 @@ import org.slf4j.Logger;
 public final class SeedCalls {
     private static final Logger LOG = Logs.of(SeedCalls.class);
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int PROBLEM_ELECTIONS = 15;
+    private static final String SPLIT_BRAIN_REMEDY = "choose one history. Stop the instances with the other one, move"
+            + " their data dirs to a safe place, and start them empty";
 
     /** Calls whatever instance is at a URL. */
     @FunctionalInterface
@@ -39,8 +44,11 @@ public final class SeedCalls {
     final LocalInstance self;
     final Clock clock;
     final ScheduledExecutorService timer;
+    final Actions actions;
+    final Problems problems;
     private final Network network;
     private final Consumer<String> waitListener;
+    private volatile Supplier<Report> state;
     private @Nullable Long logNanos; // of the next line; confined to the timer
     private boolean logged;
 
@@ -48,6 +56,7 @@ public final class SeedCalls {
     public SeedCalls(
             LocalInstance self,
             Network network,
+            Actions actions,
             Clock clock,
             ScheduledExecutorService timer,
             Consumer<String> waitListener) {
@@ -56,6 +65,15 @@ public final class SeedCalls {
         this.clock = clock;
         this.timer = timer;
         this.waitListener = waitListener;
+        this.actions = actions;
+        problems = new Problems(
+                actions.metrics(), clock, TimeUnit.MILLISECONDS.toNanos(PROBLEM_ELECTIONS * self.electionMillis()));
+        state = () -> new Report(self.now(), new Report.Status(false, true, false));
+    }
+
+    /** Sets the source of what this instance tells the other ones about itself. */
+    void reportWith(Supplier<Report> source) {
+        state = source;
     }
 
     public LocalInstance self() {
@@ -64,13 +82,13 @@ public final class SeedCalls {
 
     /** Asks all other seeds at once, and passes the result to a task on the timer. This is also the request to join. */
     void survey(Consumer<SeedResponses> then) {
-        Instance own = self.now();
-        Bytes request =
-                new Report(own, self.seeds().toString(), self.config().cluster().token(), false, "").encode();
+        Bytes request = state.get()
+                .asRequest(self.seeds().toString(), self.config().cluster().token())
+                .encode();
         SeedResponses survey = new SeedResponses(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         List<CompletableFuture<?>> calls = new ArrayList<>();
         self.seeds().members().forEach((name, urls) -> {
-            if (!name.equals(own.self().name())) {
+            if (!name.equals(self.config().name())) {
                 calls.add(ask(urls, request)
                         .thenApply(Report::decode)
                         .whenComplete((answer, failure) -> add(survey, name, answer, failure))
@@ -78,7 +96,23 @@ public final class SeedCalls {
             }
         });
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((all, failure) -> timer.execute(() -> then.accept(survey)));
+                .whenComplete((all, failure) -> timer.execute(() -> {
+                    survey.answers().values().forEach(this::checkSplit);
+                    then.accept(survey);
+                }));
+    }
+
+    private void checkSplit(Report other) {
+        Report own = state.get();
+        if (own.isSplitFrom(other)) {
+            problems.report(
+                    "there is a split brain: a forced recovery separates the history of this instance (cluster id "
+                            + Long.toHexString(own.instance().clusterId()) + ") from that of "
+                            + other.instance().self().name() + " ("
+                            + Long.toHexString(other.instance().clusterId())
+                            + "), and each may have writes that the other lacks",
+                    SPLIT_BRAIN_REMEDY);
+        }
     }
 
     private CompletionStage<Bytes> ask(List<String> urls, Bytes request) {
@@ -107,7 +141,7 @@ public final class SeedCalls {
     }
 
     /** Serves a request from an instance with the same settings, and refuses all others. */
-    CompletionStage<Bytes> serve(Bytes request, Function<Instance, Report> answer) {
+    CompletionStage<Bytes> serve(Bytes request, Function<Report, Report> answer) {
         Report report;
         try {
             report = Report.decode(request);
@@ -120,7 +154,8 @@ public final class SeedCalls {
         } else if (!report.seeds().equals(self.seeds().toString())) {
             return refuse("it has another initial-cluster, " + self.seeds());
         }
-        return CompletableFuture.completedFuture(answer.apply(report.instance()).encode());
+        checkSplit(report);
+        return CompletableFuture.completedFuture(answer.apply(report).encode());
     }
 
     private static CompletionStage<Bytes> refuse(String reason) {
@@ -130,12 +165,15 @@ public final class SeedCalls {
     /** Reports a wait for the seeds of a survey. */
     void waitFor(String goal, SeedResponses survey) {
         String remedy = "";
-        if (!survey.silences().isEmpty()) {
+        if (survey.answers().values().stream().anyMatch(state.get()::isSplitFrom)) {
+            remedy = ". This is a split brain after a forced recovery: " + SPLIT_BRAIN_REMEDY;
+        } else if (!survey.silences().isEmpty()) {
             remedy = ". Start the seeds that do not answer; a StatefulSet needs podManagementPolicy: Parallel, and its"
                     + " Service publishNotReadyAddresses: true";
         } else if (survey.isComplete() && lacksMajority(survey)) {
             remedy = ". A majority of the seeds has no data. Give them their directories back, or start a seed that"
-                    + " has data once with force-new-cluster, which loses the writes that this seed has missed";
+                    + " has data with force-new-cluster, which loses the writes that this seed has missed. If that setting is left"
+                    + " from an earlier start, restart the seed without it first";
         }
         waitFor(goal + ": " + survey.describe() + remedy);
     }
@@ -144,7 +182,9 @@ public final class SeedCalls {
         long members =
                 survey.instances().filter(seed -> seed.stage() == Stage.MEMBER).count()
                         + (self.isSeed() && !self.isWaiting() ? 1 : 0);
-        return members > 0 && members <= self.seeds().members().size() / 2;
+        return survey.withLeader().findAny().isEmpty()
+                && members > 0
+                && members <= self.seeds().members().size() / 2;
     }
 
     /** Reports a wait. It is logged after three election timeouts, and then every ten seconds. */
@@ -161,6 +201,10 @@ public final class SeedCalls {
                     .addKeyValue("for", text)
                     .log("autopilot waits");
         }
+    }
+
+    long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
     }
 
     void endWait() {

@@ -26,27 +26,52 @@ record SeedResponses(
         return refusals.isEmpty() && silences.isEmpty();
     }
 
-    /** Returns whether a member of the cluster has said that the id of the asking instance was removed. */
-    boolean reportsRemovalOf(Instance asking) {
-        return answers.values().stream()
-                .anyMatch(answer -> answer.removed()
-                        && (asking.clusterId() == 0
-                                || asking.clusterId() == answer.instance().clusterId()));
+    /** Returns whether a member has said that the id of the asking instance was removed. */
+    boolean reportsRemoval() {
+        return answers.values().stream().anyMatch(Report::removed);
     }
 
-    /** Returns the failure of an instance that meets two clusters, its own included. */
+    /** Returns whether a seed knows of a forced recovery that some data does not. */
+    boolean reportsForkOf(History own) {
+        return instances().anyMatch(seed -> seed.history().forkFrom(own).isPresent());
+    }
+
+    /** Returns whether an instance may give up its data for the history of a seed. */
+    boolean mayJoin(History own, Instance seed) {
+        return own.clusterId() == 0
+                || (instances()
+                                .allMatch(one -> one.clusterId() != seed.clusterId()
+                                        || one.history().contains(own))
+                        && (own.clusterId() == seed.clusterId()
+                                || withLeader().noneMatch(one -> one.clusterId() == own.clusterId())));
+    }
+
+    /** Returns whether a member without a leader should leave for the cluster of a forced recovery. */
+    boolean supersedes(History own) {
+        return withLeader().anyMatch(seed -> seed.clusterId() != own.clusterId() && mayJoin(own, seed));
+    }
+
+    /** Returns the seeds that have a leader. */
+    Stream<Instance> withLeader() {
+        return answers.values().stream()
+                .filter(answer -> answer.status().hasLeader())
+                .map(Report::instance);
+    }
+
+    /** Returns the failure of an instance that meets two unrelated clusters, its own included. */
     Optional<AutopilotException> conflict(Instance asking) {
         List<Instance> holders = Stream.concat(Stream.of(asking), instances())
                 .filter(instance -> instance.clusterId() != 0)
                 .toList();
-        if (holders.stream().map(Instance::clusterId).distinct().count() < 2) {
+        if (holders.stream()
+                .allMatch(one -> one.history().isRelatedTo(holders.get(0).history()))) {
             return Optional.empty();
         }
         return Optional.of(new AutopilotException("the instances have the data of different clusters: "
                 + holders.stream()
                         .map(holder -> holder.self().name() + " has cluster id " + Long.toHexString(holder.clusterId()))
                         .collect(Collectors.joining(", "))
-                + ". Nothing was changed; delete the data dirs of the cluster that is not wanted"));
+                + ". Nothing was changed; move away the data dirs of the cluster that is not wanted"));
     }
 
     /** Returns one phrase for each seed. */
@@ -62,7 +87,7 @@ record SeedResponses(
     private static String describe(Report answer) {
         Instance instance = answer.instance();
         if (!answer.obstacle().isEmpty()) {
-            return "leads, but " + answer.obstacle();
+            return (instance.stage() == Stage.EMPTY ? "is empty, but " : "leads, but ") + answer.obstacle();
         } else if (instance.stage() != Stage.MEMBER) {
             return switch (instance.stage()) {
                 case EMPTY -> "is empty";

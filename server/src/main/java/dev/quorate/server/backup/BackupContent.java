@@ -51,6 +51,16 @@ record BackupContent(long revision, boolean corrupt) {
         return ids;
     }
 
+    /** Returns the peer URLs of the current members. Reads only a few pages. */
+    static Set<String> peerUrls(SnapshotFile file) {
+        Set<String> urls = new HashSet<>();
+        scan(
+                file,
+                Buckets.MEMBERS,
+                row -> urls.addAll(MemberRecords.decode(row.value()).peerUrls()));
+        return urls;
+    }
+
     private static void scan(SnapshotFile file, Bucket bucket, Consumer<Cursor> each) {
         if (file.buckets().contains(bucket.name())) {
             try (Cursor rows = file.scan(bucket.name())) {

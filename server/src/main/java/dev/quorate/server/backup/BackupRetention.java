@@ -41,7 +41,7 @@ final class BackupRetention {
 
     /** Returns the time of the last backup of a member's cluster, in milliseconds since 1970. */
     OptionalLong lastMillis(long memberId, long nowMillis) throws IOException {
-        for (Path file : newestFirst()) {
+        for (Path file : newestFirst(folder)) {
             if (!BackupName.isFuture(millisOf(file), nowMillis)
                     && memberIds(file).contains(memberId)) {
                 return OptionalLong.of(millisOf(file));
@@ -68,7 +68,7 @@ final class BackupRetention {
         List<Path> valuable = new ArrayList<>();
         boolean shared = false;
         int own = 1;
-        for (Path file : newestFirst()) {
+        for (Path file : newestFirst(folder)) {
             if (file.equals(fresh)) {
                 continue;
             }
@@ -103,7 +103,7 @@ final class BackupRetention {
     }
 
     /** Returns the files that are named like backups. */
-    private List<Path> newestFirst() throws IOException {
+    static List<Path> newestFirst(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.EngineContext;
+import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Actions;
@@ -11,8 +16,11 @@ import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.autopilot.LocalInstance;
 import dev.quorate.server.autopilot.MemberAutopilot;
 import dev.quorate.server.autopilot.SeedCalls;
+import dev.quorate.server.backup.ExistingBackups;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.runtime.StartSteps;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.Threads;
@@ -36,16 +44,25 @@ final class AutopilotSetup {
     private final Clock clock;
     private final StartSteps steps;
     private final Actions actions;
+    private final MemoryBudget memory;
     private @Nullable SeedCalls seeds;
     private @Nullable MemberAutopilot pilot;
 
-    AutopilotSetup(MemberConfig config, Adapters adapters, V2Data v2, Clock clock, StartSteps steps, Actions actions) {
+    AutopilotSetup(
+            MemberConfig config,
+            Adapters adapters,
+            V2Data v2,
+            Clock clock,
+            StartSteps steps,
+            Actions actions,
+            MemoryBudget memory) {
         this.config = config;
         this.adapters = adapters;
         this.v2 = v2;
         this.clock = clock;
         this.steps = steps;
         this.actions = actions;
+        this.memory = memory;
     }
 
     /**
@@ -65,16 +82,54 @@ final class AutopilotSetup {
         try (InstanceFolder folder = new InstanceFolder(
                 data,
                 () -> DataDir.open(data, null)::close,
-                () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent())) {
+                () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent(),
+                this::readLog)) {
             LocalInstance self = new LocalInstance(config, folder, new SecureRandom()::nextLong);
             waits.setAwaited(
                     "the seeds " + String.join(", ", config.seeds().members().keySet()));
-            SeedCalls seeds = new SeedCalls(self, remote::askAutopilot, clock, threads.timer(), waits::setAwaited);
-            BlockingJoin.await(seeds, actions, port, waits);
+            SeedCalls seeds =
+                    new SeedCalls(self, remote::askAutopilot, actions, clock, threads.timer(), waits::setAwaited);
+            BlockingJoin.await(seeds, this::describeBackup, port, waits);
             waits.setAwaited("");
             steps.completed("find cluster");
             this.seeds = seeds;
         }
+    }
+
+    /**
+     * Opens the storage as a startup does, and closes it again. The store is durable then, so a new WAL can begin at
+     * it.
+     */
+    private @Nullable SurvivorLog readLog() {
+        if (!DataDir.holdsLog(config.storage())) {
+            return null;
+        }
+        try (OpenParts parts = new OpenParts(BootException::new)) {
+            StoredMember stored = StoredMember.open(
+                    config,
+                    v2,
+                    () -> new ClusterBootstrap(
+                            new ClusterBootstrap.Identity(0, 0), List.of(), List.of()), // a blank WAL
+                    StorageEngines.named(config.storage().engine(), adapters),
+                    new EngineContext(config.storage().commits(), clock, Metrics.NONE, memory),
+                    parts);
+            parts.own(stored.receivedSnapshots(
+                    adapters.first(SnapshotFormat.class).orElse(null)));
+            stored.engine().flush();
+            WalContent log = stored.content();
+            return log == null ? null : stored.survivorLog(log);
+        }
+    }
+
+    private String describeBackup() {
+        List<String> urls =
+                config.seeds().members().values().stream().flatMap(List::stream).toList();
+        return config.maintenance()
+                .backup()
+                .folder()
+                .flatMap(folder -> adapters.first(SnapshotFormat.class)
+                        .map(format -> ExistingBackups.describe(folder, format, urls)))
+                .orElse("");
     }
 
     /** Returns the cluster of a member without a WAL. */
@@ -91,7 +146,7 @@ final class AutopilotSetup {
         }
         seeds.self()
                 .adopt(ids.memberId(), ids.clusterId(), restored.membership().member(ids.memberId()));
-        pilot = new MemberAutopilot(seeds, actions, restored, peers, lifecycle);
+        pilot = new MemberAutopilot(seeds, restored, peers, lifecycle);
         lifecycle.reportRemovalTo(pilot);
     }
 

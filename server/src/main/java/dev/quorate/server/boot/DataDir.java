@@ -13,6 +13,7 @@ import dev.quorate.server.datadir.ConvertedStore;
 import dev.quorate.server.datadir.FileLocks;
 import dev.quorate.server.datadir.KeyIndexFile;
 import dev.quorate.server.datadir.MemberReplacement;
+import dev.quorate.server.datadir.RecoveredLog;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
@@ -105,6 +106,9 @@ public final class DataDir implements AutoCloseable {
                 DurableFiles.createPrivateDirectories(member);
             }
             lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process or member");
+            if (mode != Mode.READ) {
+                RecoveredLog.install(member);
+            }
             if (mode == Mode.CREATE) {
                 DurableFiles.createPrivateDirectories(wal);
                 DurableFiles.createPrivateDirectories(snap());

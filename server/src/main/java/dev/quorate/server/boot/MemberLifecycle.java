@@ -6,6 +6,8 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.MemberAutopilot;
+import dev.quorate.server.runtime.LibraryConflict;
+import dev.quorate.server.runtime.OpenParts;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,7 +16,7 @@ import org.slf4j.Logger;
 final class MemberLifecycle implements FaultHandler {
     private static final Logger LOG = Logs.of(MemberLifecycle.class);
 
-    private final OpenParts parts = new OpenParts();
+    private final OpenParts parts = new OpenParts(BootException::new);
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile @Nullable MemberAutopilot pilot;
@@ -36,9 +38,16 @@ final class MemberLifecycle implements FaultHandler {
         pilot = autopilot;
     }
 
+    /** Returns a conflict of libraries with its explanation, and any other failure unchanged. */
+    static Throwable explained(Throwable failure) {
+        return LibraryConflict.in(failure)
+                .<Throwable>map(text -> new BootException(text, failure))
+                .orElse(failure);
+    }
+
     @Override
     public void fail(Throwable thrown) {
-        Throwable cause = LibraryConflict.explained(thrown);
+        Throwable cause = explained(thrown);
         if (parts.isClosed()) {
             LOG.atWarn().setCause(cause).log("a task failed while the member was closed");
             return;

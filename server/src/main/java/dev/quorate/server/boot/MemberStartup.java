@@ -35,6 +35,7 @@ import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.runtime.StartSteps;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.SystemClock;
@@ -154,7 +155,7 @@ final class MemberStartup {
         steps.completed("load certificates and reserve ports");
         RemoteMembers remote = peers.remoteMembers(peerTls, waits);
         Actions actions = new Actions(metrics, config.cluster().autopilot().enabled() ? openAuditLog(threads) : null);
-        AutopilotSetup autopilot = new AutopilotSetup(config, adapters, v2, clock, steps, actions);
+        AutopilotSetup autopilot = new AutopilotSetup(config, adapters, v2, clock, steps, actions, memory);
         autopilot.findCluster(remote, threads, waits, id -> {
             peerPorts.close();
             return peers.open(new ClusterBootstrap.Identity(id, 0), peerTls, PeerObserver.NONE);
@@ -258,7 +259,7 @@ final class MemberStartup {
         if (urls.isEmpty()) {
             return;
         }
-        SocketFiles.removeStale(urls);
+        ReservedPorts.removeStaleSockets(urls);
         MetricsEndpoint endpoint = adapters.first(MetricsEndpoint.class)
                 .orElseThrow(() -> new BootException(
                         "no endpoint for metrics is on the class path: add quorate-transport-vertx-http"));
@@ -305,7 +306,7 @@ final class MemberStartup {
                     + (config.peers().listenUrls().isEmpty()
                             ? "no URL to listen on for peers was given"
                             : "no peer transport is on the class path"
-                                    + PeerTransports.remedy(config.peers().transport())));
+                                    + PeerSetup.remedy(config.peers().transport())));
         }
         restored.reportAsStarted(Admission.startedWithoutMark(membership, start.log()));
         others.forEach(other -> peers.transport().addPeer(other.id(), other.peerUrls()));
@@ -407,8 +408,8 @@ final class MemberStartup {
                                     + config.clients().publishedUrls() + "}")
                     .addKeyValue("cluster-id", Long.toHexString(identity.clusterId()))
                     .log("published local member to cluster through raft");
-            SocketFiles.removeStale(config.clients().listenUrls());
-            SocketFiles.removeStale(config.clients().httpSettings().urls());
+            ReservedPorts.removeStaleSockets(config.clients().listenUrls());
+            ReservedPorts.removeStaleSockets(config.clients().httpSettings().urls());
             clients.listen();
             steps.completed("open client ports");
             if (publishesPortZero()) {
@@ -417,7 +418,7 @@ final class MemberStartup {
             }
             ready.complete(null);
         } catch (RuntimeException e) {
-            ready.completeExceptionally(LibraryConflict.explained(e));
+            ready.completeExceptionally(MemberLifecycle.explained(e));
         }
     }
 

@@ -14,7 +14,10 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.SocketConfig;
 import dev.quorate.server.runtime.StartWaits;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reserves the peer ports of a member, and opens its peer transport on them. */
@@ -33,7 +36,7 @@ final class PeerSetup {
         this.ports = ports;
         provider = config.peers().listenUrls().isEmpty()
                 ? null
-                : PeerTransports.named(config.peers().transport(), adapters).orElse(null);
+                : named(config.peers().transport(), adapters).orElse(null);
     }
 
     boolean hasTransport() {
@@ -53,7 +56,7 @@ final class PeerSetup {
 
     /** Opens a transport that does not listen yet. The caller closes it. */
     Peers open(ClusterBootstrap.Identity identity, @Nullable PeerTls tls, PeerObserver observer) {
-        SocketFiles.removeStale(config.peers().listenUrls());
+        ReservedPorts.removeStaleSockets(config.peers().listenUrls());
         if (provider == null) {
             return Member.noPeers();
         }
@@ -80,5 +83,33 @@ final class PeerSetup {
                 sockets.readTimeout().toNanos(),
                 sockets.writeTimeout().toNanos(),
                 sockets.localAddress());
+    }
+
+    /**
+     * Finds a peer transport by name.
+     *
+     * @return the provider; empty if the class path has no peer transport, which allows only a single-member cluster
+     * @throws BootException if there are peer transports, but none with this name
+     */
+    private static Optional<PeerTransportProvider> named(String name, Adapters adapters) {
+        List<PeerTransportProvider> known =
+                adapters.all(PeerTransportProvider.class).toList();
+        Optional<PeerTransportProvider> found =
+                known.stream().filter(provider -> provider.name().equals(name)).findFirst();
+        if (found.isEmpty() && !known.isEmpty()) {
+            throw new BootException("peer transport " + name + " is not known; there are: "
+                    + known.stream().map(PeerTransportProvider::name).sorted().collect(Collectors.joining(", "))
+                    + remedy(name));
+        }
+        return found;
+    }
+
+    /** Returns the end of a message that names the artifact of a transport; empty if it is not one of Quorate. */
+    static String remedy(String name) {
+        return switch (name) {
+            case "http" -> "; add quorate-transport-vertx-http to the class path";
+            case "grpc" -> "; add quorate-transport-grpc to the class path";
+            default -> "";
+        };
     }
 }

@@ -3,13 +3,17 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.server.runtime.OpenParts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +27,7 @@ import java.util.Set;
  * <p>Thread-safe.
  */
 final class ReservedPorts implements AutoCloseable {
-    private final OpenParts sockets = new OpenParts();
+    private final OpenParts sockets = new OpenParts(BootException::new);
     private final boolean reusePort;
     private final Path dataDir;
 
@@ -43,7 +47,7 @@ final class ReservedPorts implements AutoCloseable {
             MemberUrl url = MemberUrl.parse(text);
             try {
                 if (url.isUnix()) {
-                    SocketFiles.checkCreatable(Path.of(url.address()), dataDir);
+                    checkCreatable(Path.of(url.address()), dataDir);
                 } else if (url.port() > 0 && addresses.add(url.address())) {
                     bind(addressOf(url));
                 }
@@ -90,5 +94,54 @@ final class ReservedPorts implements AutoCloseable {
     @Override
     public void close() {
         sockets.close();
+    }
+
+    /**
+     * Removes socket files that a killed process has left at the listen addresses.
+     *
+     * @param urls listen URLs; those without a socket file are ignored
+     */
+    static void removeStaleSockets(List<String> urls) {
+        for (String url : urls) {
+            MemberUrl parsed = MemberUrl.parse(url);
+            if (parsed.isUnix()) {
+                removeStaleSockets(Path.of(parsed.address()));
+            }
+        }
+    }
+
+    /**
+     * Checks that a socket can be created, without changing a file.
+     *
+     * @param dataDir the data directory, which the member creates with its parents before the socket
+     */
+    private static void checkCreatable(Path file, Path dataDir) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !isSocket(file)) {
+            throw new IOException("the file exists and is not a socket");
+        }
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        if (Files.isDirectory(directory)) {
+            if (!Files.isWritable(directory)) {
+                throw new IOException("the directory " + directory + " is not writable");
+            }
+        } else if (!dataDir.toAbsolutePath().normalize().startsWith(directory.normalize())) {
+            throw new IOException("the directory " + directory + " does not exist");
+        }
+    }
+
+    private static boolean isSocket(Path file) throws IOException {
+        return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                && Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .isOther();
+    }
+
+    private static void removeStaleSockets(Path file) {
+        try {
+            if (isSocket(file)) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new BootException("cannot remove the old socket " + file + ": " + FailureText.of(e), e);
+        }
     }
 }

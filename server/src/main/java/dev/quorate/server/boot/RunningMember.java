@@ -162,9 +162,8 @@ public final class RunningMember implements AutoCloseable {
             throw new BootException(FailureText.withRemedy(e), e);
         } catch (RuntimeException | Error e) {
             running.close();
-            Optional<BootException> conflict = LibraryConflict.in(e);
-            if (conflict.isPresent()) {
-                throw conflict.get();
+            if (MemberLifecycle.explained(e) instanceof BootException conflict) {
+                throw conflict;
             }
             throw e;
         }

@@ -11,6 +11,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
@@ -24,11 +25,15 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.node.LogMetrics;
 import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.space.Volume;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
@@ -172,7 +177,7 @@ record StoredMember(
         WalContent log = content;
         if (log != null && directory != null) {
             received.recover(engine, log.snapshot());
-            MemberRows.correct(directory, engine, log.snapshot());
+            MemberRows.correct(directory.wal(), directory.snap(), engine, log.snapshot());
         }
         return received;
     }
@@ -207,14 +212,37 @@ record StoredMember(
             mark = new SnapshotMark(mark.index(), mark.term(), stored);
             log = new WalContent(log.memberId(), log.clusterId(), mark, log.entries(), log.state(), log.end());
         }
-        long commit = Math.max(log.state().commit(), applied);
-        if (config.cluster().forceNew() && commit < log.lastIndex()) {
+        return forcesAsEtcd() ? forceNewCluster(survivorLog(log)) : RaftBootstrap.of(log);
+    }
+
+    /** With the autopilot, a forced recovery has replaced the log before the member starts. */
+    private boolean forcesAsEtcd() {
+        return config.cluster().forceNew() && !config.cluster().autopilot().enabled();
+    }
+
+    private RaftBootstrap forceNewCluster(SurvivorLog log) {
+        if (log.isRemoved(log.commitIndex())) {
+            throw new BootException(SurvivorLog.REFUSED + SurvivorLog.REMOVED);
+        }
+        RaftBootstrap alone = log.committedAlone();
+        if (log.commitIndex() < log.lastIndex()) {
             LOG.atWarn()
-                    .addKeyValue("commit-index", commit)
-                    .addKeyValue("discarded-entries", log.lastIndex() - commit)
+                    .addKeyValue("commit-index", log.commitIndex())
+                    .addKeyValue("discarded-entries", log.lastIndex() - log.commitIndex())
                     .log("--force-new-cluster discards the entries that are not known to be committed");
         }
-        return config.cluster().forceNew() ? RaftBootstrap.alone(log, applied, stored) : RaftBootstrap.of(log);
+        if (!alone.bootstrap().isEmpty()) {
+            InstanceFolder.recordFork(config.storage().dataDir(), log);
+        }
+        return alone;
+    }
+
+    /** Returns the log with what the store has applied of it. */
+    SurvivorLog survivorLog(WalContent log) {
+        long applied = StoreReplacement.storedIndex(engine);
+        log.requireEntry(applied);
+        return new SurvivorLog(
+                log.memberId(), log.clusterId(), RaftBootstrap.of(log).log(), applied, Membership.restore(engine));
     }
 
     /**
@@ -227,7 +255,7 @@ record StoredMember(
         List<Member> members = stored;
         if (initial != null) {
             members = initial.known();
-        } else if (config.cluster().forceNew()) {
+        } else if (forcesAsEtcd()) {
             members = List.of();
         }
         long self = identity().memberId();

@@ -6,17 +6,16 @@ import dev.quorate.api.model.Member;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
-import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /**
@@ -53,39 +52,6 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
         return new RaftBootstrap(new StoredLog(content.state(), content.snapshot(), content.entries()), List.of());
     }
 
-    /**
-     * Continues an existing log as a new single-member cluster ({@code --force-new-cluster}). Discards uncommitted
-     * entries, and appends committed entries that remove all other members.
-     *
-     * @param applied last entry applied to storage; it counts as committed even if the log has a lower commit index
-     * @param stored the Raft configuration in storage at this entry
-     */
-    public static RaftBootstrap alone(WalContent content, long applied, ConfState stored) {
-        long commit = Math.max(content.state().commit(), applied);
-        List<Entry> entries = new ArrayList<>(content.entries().stream()
-                .filter(entry -> entry.index() <= commit)
-                .toList());
-        long term = content.state().term();
-        long self = content.memberId();
-        SnapshotMark snapshot = content.snapshot();
-        ConfState confState = applied == snapshot.index() ? snapshot.confState() : stored;
-        SortedSet<Long> members = members(applied, confState, entries);
-        List<Entry> forced = new ArrayList<>();
-        if (!members.contains(self)) { // add this member first, since a configuration without voters is invalid
-            Member member = new Member(self, "", List.of("http://localhost:2380"), List.of(), false);
-            forced.add(change(term, commit + 1, ConfChange.Type.ADD_NODE, self, MemberRecords.encode(member)));
-        }
-        for (long other : members) {
-            if (other != self) {
-                long index = commit + 1 + forced.size();
-                forced.add(change(term, index, ConfChange.Type.REMOVE_NODE, other, Bytes.EMPTY));
-            }
-        }
-        entries.addAll(forced);
-        HardState state = new HardState(term, content.state().vote(), commit + forced.size());
-        return new RaftBootstrap(new StoredLog(state, content.snapshot(), entries), forced);
-    }
-
     /** Adds the entries of the initial members that a torn first write has left out. They must not run without them. */
     public RaftBootstrap completedWith(List<Member> initialMembers) {
         long commit = log.state().commit();
@@ -102,28 +68,14 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
      */
     public Set<Long> membersBeforeFirstElection() {
         return log.state().term() == 1 && log.snapshot().index() == 0
-                ? members(0, ConfState.EMPTY, log.entries())
+                ? log.entries().stream()
+                        .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                        .map(entry -> ConfChange.decode(entry.data()).nodeId())
+                        .collect(Collectors.toCollection(LinkedHashSet::new))
                 : Set.of();
     }
 
-    private static SortedSet<Long> members(long applied, ConfState confState, List<Entry> entries) {
-        SortedSet<Long> members = new TreeSet<>(Long::compareUnsigned);
-        members.addAll(confState.voters());
-        members.addAll(confState.learners());
-        for (Entry entry : entries) {
-            if (entry.type() == EntryType.CONF_CHANGE && entry.index() > applied) {
-                ConfChange change = ConfChange.decode(entry.data());
-                switch (change.type()) {
-                    case ADD_NODE, ADD_LEARNER_NODE -> members.add(change.nodeId());
-                    case REMOVE_NODE -> members.remove(change.nodeId());
-                    case UPDATE_NODE -> {}
-                }
-            }
-        }
-        return members;
-    }
-
-    private static Entry change(long term, long index, ConfChange.Type type, long member, Bytes context) {
+    static Entry change(long term, long index, ConfChange.Type type, long member, Bytes context) {
         return new Entry(term, index, EntryType.CONF_CHANGE, new ConfChange(0, type, member, context).encode());
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.runtime.LibraryConflict;
 import java.util.ServiceConfigurationError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,9 +63,9 @@ class LibraryConflictTest {
     void findsTheLibraryInTheStackOrInACause() {
         Error wrapped = new ServiceConfigurationError("no constructor", missingClass("io/vertx/core/Completable"));
 
-        assertThat(LibraryConflict.explained(missingFieldIn("io.grpc.netty.NettyServerBuilder")))
+        assertThat(MemberLifecycle.explained(missingFieldIn("io.grpc.netty.NettyServerBuilder")))
                 .hasMessageContaining(REMEDY);
-        assertThat(LibraryConflict.explained(wrapped))
+        assertThat(MemberLifecycle.explained(wrapped))
                 .hasMessageContaining(REMEDY)
                 .hasCause(wrapped);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
@@ -64,6 +65,10 @@ class RaftBootstrapTest {
         return Wal.read(options.folder()).orElseThrow();
     }
 
+    private static SurvivorLog survivor(WalContent content, long applied, Member... stored) {
+        return new SurvivorLog(1, 9, RaftBootstrap.of(content).log(), applied, Membership.of(List.of(stored)));
+    }
+
     private static List<ConfChange> changes(List<Entry> entries) {
         return entries.stream().map(entry -> ConfChange.decode(entry.data())).toList();
     }
@@ -107,7 +112,7 @@ class RaftBootstrapTest {
                 change(2, 4, ConfChange.Type.ADD_NODE, 6),
                 normal(3, 5),
                 change(3, 6, ConfChange.Type.REMOVE_NODE, 5));
-        RaftBootstrap start = RaftBootstrap.alone(content, 0, ConfState.EMPTY);
+        RaftBootstrap start = survivor(content, 0).committedAlone();
         assertThat(start.log().state()).isEqualTo(new HardState(3, 2, 7));
         assertThat(start.log().entries()).extracting(Entry::index).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
         assertThat(start.bootstrap()).hasSize(3).allMatch(entry -> entry.term() == 3);
@@ -118,6 +123,51 @@ class RaftBootstrapTest {
     }
 
     @Test
+    void keepsTheWholeLogFromTheAppliedEntryOn() {
+        WalContent content = log(
+                new HardState(3, 2, 3),
+                change(1, 1, ConfChange.Type.ADD_NODE, 1),
+                change(1, 2, ConfChange.Type.ADD_NODE, 2),
+                normal(2, 3),
+                normal(3, 4),
+                change(3, 5, ConfChange.Type.ADD_LEARNER_NODE, 5));
+        StoredLog log = survivor(content, 3, member(1), member(2)).wholeAlone();
+        assertThat(log.snapshot()).isEqualTo(new SnapshotMark(3, 2, ConfState.of(List.of(1L, 2L), List.of())));
+        assertThat(log.state()).isEqualTo(new HardState(3, 2, 7));
+        assertThat(log.entries()).startsWith(normal(3, 4));
+        assertThat(changes(log.entries().subList(2, 4)))
+                .extracting(ConfChange::nodeId)
+                .containsExactly(2L, 5L);
+    }
+
+    @Test
+    void promotesALearnerBeforeItRemovesTheVoters() {
+        WalContent content = log(
+                new HardState(1, 0, 2),
+                change(1, 1, ConfChange.Type.ADD_NODE, 2),
+                change(1, 2, ConfChange.Type.ADD_LEARNER_NODE, 1));
+        List<ConfChange> forced = changes(survivor(content, 0).committedAlone().bootstrap());
+        assertThat(forced).extracting(ConfChange::nodeId).containsExactly(1L, 2L);
+        assertThat(MemberRecords.decodeContext(forced.get(0).context()).promote())
+                .isTrue();
+    }
+
+    @Test
+    void findsItsOwnRemovalAndTheLastEntryWithData() {
+        SurvivorLog log = survivor(
+                log(
+                        new HardState(2, 0, 2),
+                        change(1, 1, ConfChange.Type.ADD_NODE, 1),
+                        change(1, 2, ConfChange.Type.ADD_NODE, 2),
+                        change(1, 3, ConfChange.Type.REMOVE_NODE, 1),
+                        new Entry(2, 4, EntryType.NORMAL, Bytes.EMPTY)),
+                0);
+        assertThat(log.isRemoved(2)).isFalse();
+        assertThat(log.isRemoved(3)).isTrue();
+        assertThat(log.lastWriteIndex()).isEqualTo(3);
+    }
+
+    @Test
     void treatsAppliedEntriesAsCommitted() {
         WalContent content = log(
                 new HardState(1, 0, 1),
@@ -125,7 +175,7 @@ class RaftBootstrapTest {
                 change(1, 2, ConfChange.Type.ADD_NODE, 2),
                 normal(1, 3),
                 normal(1, 4));
-        RaftBootstrap start = RaftBootstrap.alone(content, 3, ConfState.of(List.of(1L, 2L), List.of()));
+        RaftBootstrap start = survivor(content, 3, member(1), member(2)).committedAlone();
         assertThat(start.log().state().commit()).isEqualTo(4);
         assertThat(changes(start.bootstrap())).extracting(ConfChange::nodeId).containsExactly(2L);
     }
@@ -136,7 +186,8 @@ class RaftBootstrapTest {
             wal.append(List.of(normal(1, 1), normal(1, 2)), new HardState(1, 0, 2));
             wal.snapshot(new SnapshotMark(2, 1, ConfState.of(List.of(7L), List.of(8L))));
         }
-        RaftBootstrap start = RaftBootstrap.alone(Wal.read(options.folder()).orElseThrow(), 2, ConfState.EMPTY);
+        RaftBootstrap start =
+                survivor(Wal.read(options.folder()).orElseThrow(), 2).committedAlone();
         List<String> forced = new ArrayList<>();
         changes(start.bootstrap()).forEach(change -> forced.add(change.type() + " " + change.nodeId()));
         assertThat(forced).containsExactly("ADD_NODE 1", "REMOVE_NODE 7", "REMOVE_NODE 8");
@@ -151,7 +202,7 @@ class RaftBootstrapTest {
                 change(1, 2, ConfChange.Type.ADD_NODE, 2),
                 normal(1, 3),
                 normal(1, 4));
-        RaftBootstrap start = RaftBootstrap.alone(content, 0, ConfState.EMPTY);
+        RaftBootstrap start = survivor(content, 0).committedAlone();
         try (Wal wal = Wal.open(options, content)) {
             wal.append(start.bootstrap(), start.log().state());
         }

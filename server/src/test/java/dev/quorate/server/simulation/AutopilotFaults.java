@@ -57,7 +57,7 @@ final class AutopilotFaults {
             healMillis = world.millis() + lengthMillis;
             plan(lengthMillis, this::wipeAllButOne);
         } else {
-            restartMillis = world.millis() + 8 * ELECTION_MILLIS;
+            restartMillis = world.millis() + 12 * ELECTION_MILLIS;
             delay();
             plan(world.dice(ELECTION_MILLIS / 2), () -> world.wipe(founder));
         }
@@ -142,6 +142,9 @@ final class AutopilotFaults {
             startTwice(pod);
         } else if (dice == 12 && !keepsMajority) {
             wipeAllButOne();
+        } else if (dice == 13 && !keepsMajority && world.dice(2) == 0) {
+            pods.stream().filter(any -> any.seed).forEach(world::wipe);
+            world.count(Kind.WIPE_OF_ALL_SEEDS);
         } else if (!keepsMajority || isDispensable(pod)) {
             loseDirectory(pod);
         }
@@ -175,6 +178,17 @@ final class AutopilotFaults {
         }
         healMillis = later();
         world.count(Kind.PARTITION);
+    }
+
+    /** Cuts a pod off in both directions. */
+    void isolate(Pod pod, int lengthMillis) {
+        for (Pod other : pods) {
+            if (other != pod) {
+                world.network.cut(pod, other);
+                world.network.cut(other, pod);
+            }
+        }
+        healMillis = world.millis() + lengthMillis;
     }
 
     private void delay() {

@@ -25,6 +25,7 @@ import dev.quorate.server.simulation.InstanceDirectory.Data;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,8 +35,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The seven rules of the autopilot (ADR 0041). They are checked at each event that could break one, and use only what
- * directories, logs, the network and clients show. No hash map or set here is iterated.
+ * Rules 1 to 7 of the autopilot (ADR 0041); see also {@link RecoveryRules}. They are checked at each event that could
+ * break one, and use only what directories, logs, the network and clients show. No hash map or set here is iterated.
  */
 final class AutopilotRules implements Rules {
     private static final String ONE_DIRECTORY = "a member id belongs to one directory";
@@ -47,13 +48,14 @@ final class AutopilotRules implements Rules {
     /** The autopilot waits three election timeouts; clocks drift, and it samples the contact. */
     private static final int WAIT_MILLIS = ELECTION_MILLIS * 5 / 2;
 
+    final RecoveryRules recovery;
     private final ServerRules first = new ServerRules();
     private final List<Pod> pods;
     private final LongSupplier millis;
     private final Consumer<Kind> tally;
     private final Map<Long, InstanceDirectory> directories = new HashMap<>(); // by member id
     private final Map<Long, Data> logs = new HashMap<>(); // by member id
-    private final Map<Long, ClusterHistory> clusters = new HashMap<>();
+    private final Map<Long, ClusterHistory> clusters = new LinkedHashMap<>();
     private final List<ClusterHistory> served = new ArrayList<>();
     private final Map<InstanceProcess, Set<Long>> emptyAnswers = new HashMap<>();
     private final Map<InstanceProcess, Term> terms = new HashMap<>();
@@ -68,10 +70,11 @@ final class AutopilotRules implements Rules {
         long steadyMillis = -WAIT_MILLIS; // end of the last run that a leader cannot overlook
     }
 
-    AutopilotRules(List<Pod> pods, LongSupplier millis, Consumer<Kind> tally) {
-        this.pods = pods;
-        this.millis = millis;
-        this.tally = tally;
+    AutopilotRules(AutopilotSimulation world) {
+        pods = world.pods;
+        millis = world::millis;
+        tally = world::count;
+        recovery = new RecoveryRules(world, this);
     }
 
     @Override
@@ -96,14 +99,18 @@ final class AutopilotRules implements Rules {
 
     void opened(InstanceProcess process) {
         require(process.pod.hasSoundDirectory(), ONE_DIRECTORY, "a cloned or damaged one is used", process);
+        process.directory.hadFlag &= process.pod.force;
         process.directory.hadToken |= process.pod.token.equals(Pod.TOKEN);
     }
 
     void stores(InstanceProcess process, Instance next) {
         InstanceDirectory directory = process.directory;
         require(directories.computeIfAbsent(next.id(), id -> directory) == directory, ONE_DIRECTORY, process);
-        boolean keepsCluster = directory.clusterId() == 0 || directory.clusterId() == next.clusterId();
+        boolean keepsCluster = directory.clusterId() == 0
+                || (clusters.containsKey(next.clusterId())
+                        && cluster(next.clusterId()).continues(directory.clusterId()));
         require(keepsCluster, "a directory never changes its cluster", process, next);
+        recovery.stores(process, next);
         if (next.clusterId() != 0 && !clusters.containsKey(next.clusterId())) {
             List<String> seeds = pods.stream()
                     .filter(pod -> pod.seed)
@@ -120,12 +127,21 @@ final class AutopilotRules implements Rules {
                 require(founder.id() == next.id() || empty.contains(founder.id()), FOUNDING, process, founder);
                 requireToken(founder.id());
             }
+            recovery.bootstraps(process, next.members());
             clusters.put(next.clusterId(), new ClusterHistory(clusters.size(), next.clusterId(), next.members()));
             tally.accept(Kind.FOUNDED);
         }
     }
 
+    /** Called when a forced recovery starts a history. */
+    void forked(Data old, Data next, long appliedIndex, List<Write> kept) {
+        ClusterHistory history = new ClusterHistory(next.clusterId(), cluster(old.clusterId()), appliedIndex, kept);
+        require(clusters.put(history.id, history) == null, "each instance can tell a new history from the old one");
+        logs.put(next.memberId(), next);
+    }
+
     void startsRaft(InstanceProcess process, Data data) {
+        process.directory.hadFlag = process.pod.force;
         require(directories.get(data.memberId()) == process.directory, ONE_DIRECTORY, process);
         require(logs.computeIfAbsent(data.memberId(), id -> data).equals(data), "a member id has one log", process);
     }
@@ -133,16 +149,20 @@ final class AutopilotRules implements Rules {
     void setsAside(InstanceProcess process) {
         InstanceDirectory directory = process.directory;
         Data old = Objects.requireNonNull(directory.data);
-        ClusterHistory cluster = cluster(old.clusterId());
-        require(
-                cluster.admittedAt.containsKey(directory.memberId())
-                        && !cluster.members().containsKey(old.memberId()),
-                "data is set aside only after its cluster has accepted the new learner",
-                process);
+        ClusterHistory cluster = clusters.values().stream()
+                .filter(one -> one.continues(old.clusterId())
+                        && one.admittedAt.containsKey(directory.memberId())
+                        && !one.members().containsKey(old.memberId()))
+                .findFirst()
+                .orElseThrow(() ->
+                        violated("data is set aside only after its cluster has accepted the new learner", process));
+        if (cluster.id != old.clusterId()) {
+            recovery.changesHistory(process, old, cluster);
+        }
         tally.accept(Kind.SET_ASIDE);
     }
 
-    void deletesAside(InstanceProcess process) {
+    void deletesAside(InstanceProcess process, Data old) {
         Long admitted = process.clusterId == 0
                 ? null
                 : cluster(process.clusterId).admittedAt.get(process.directory.memberId());
@@ -150,6 +170,7 @@ final class AutopilotRules implements Rules {
                 admitted != null && process.appliedIndex >= admitted,
                 "old data is deleted only when the new learner has caught up",
                 process);
+        recovery.deletes(process, old);
         tally.accept(Kind.OLD_DATA_DELETED);
     }
 
@@ -159,6 +180,7 @@ final class AutopilotRules implements Rules {
         long viable = seeds.stream()
                 .map(pod -> pod.directory.clusterId())
                 .filter(id -> id != 0)
+                .map(id -> cluster(id).root().id)
                 .distinct()
                 .filter(id -> ClusterHistory.hasMajority(
                         cluster(id).founders,
@@ -220,6 +242,7 @@ final class AutopilotRules implements Rules {
 
     /** Called after each event of a process that runs Raft. */
     void hasStatus(InstanceProcess process, ConsensusStatus status) {
+        recovery.hasApplied(status.memberId(), process.appliedIndex);
         Term term = terms.get(process);
         if (status.isLeader() && (term == null || term.number != status.term())) {
             terms.put(process, new Term(status.term(), millis.getAsLong(), new HashMap<>()));
@@ -260,6 +283,8 @@ final class AutopilotRules implements Rules {
         if (change.type() == ConfChange.Type.ADD_LEARNER_NODE) {
             require(!closed, "with authentication, a join needs a certificate", change);
             return;
+        } else if (change.type() == ConfChange.Type.ADD_NODE) {
+            recovery.promotes(leader, change.nodeId());
         }
         Contact subject = term.contacts.get(change.nodeId());
         boolean steady =
@@ -312,7 +337,8 @@ final class AutopilotRules implements Rules {
     /** @param floor highest revision of all responses before the request */
     void wrote(InstanceProcess process, Bytes key, long floor, ResponseHeader header) {
         require(header.revision() > floor, NO_LOSS, process, header);
-        serves(process, header).confirmed.add(new Write(key, header.revision()));
+        ClusterHistory cluster = serves(process, header);
+        cluster.confirmed.add(new Write(key, header.revision(), cluster.entryOf(key, process.appliedIndex)));
         tally.accept(Kind.WRITE);
     }
 
@@ -331,15 +357,16 @@ final class AutopilotRules implements Rules {
     private ClusterHistory serves(InstanceProcess process, ResponseHeader header) {
         ClusterHistory cluster = cluster(header.clusterId());
         cluster.revision = Math.max(cluster.revision, header.revision());
-        if (!served.contains(cluster)) {
+        ClusterHistory root = cluster.root();
+        if (!served.contains(root)) {
             for (ClusterHistory other : served) {
-                Pod survivor = survivorOf(other.number < cluster.number ? other : cluster);
+                Pod survivor = survivorOf(other.number < root.number ? other : root);
                 require(survivor == null, ONE_HISTORY, process, "survivor " + survivor);
             }
             if (!served.isEmpty()) {
                 tally.accept(Kind.STARTED_AFRESH);
             }
-            served.add(cluster);
+            served.add(root);
         }
         return cluster;
     }
@@ -347,7 +374,8 @@ final class AutopilotRules implements Rules {
     private @Nullable Pod survivorOf(ClusterHistory cluster) {
         return pods.stream()
                 .filter(pod -> pod.seed && !pod.surplus)
-                .filter(pod -> pod.directory.clusterId() == cluster.id
+                .filter(pod -> (pod.directory.clusterId() != 0
+                                && cluster(pod.directory.clusterId()).continues(cluster.id))
                         || cluster.founders.stream().anyMatch(founder -> founder.id() == pod.directory.memberId()))
                 .findFirst()
                 .orElse(null);

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,15 +41,18 @@ import java.util.stream.Collectors;
 
 /**
  * Deterministic simulation of instances with the autopilot, on one thread and from one seed. They found, join and
- * repair a cluster under writes and {@link AutopilotFaults}, while {@link AutopilotRules} watch.
+ * repair a cluster under writes, {@link AutopilotFaults} and an {@link AutopilotOperator}, while {@link AutopilotRules}
+ * watch.
  *
- * <p>When the faults have ended, a cluster whose majority has survived must become whole without an operator.
+ * <p>When the faults have ended, a cluster whose majority has survived must become whole without an operator, and any
+ * other when the operator follows the reported remedies.
  */
 final class AutopilotSimulation implements Chance, AutoCloseable {
     static final int ELECTION_MILLIS = 500;
     private static final int STEP_MILLIS = 10;
     private static final int REMOVE_AFTER_MILLIS = 6 * ELECTION_MILLIS;
-    private static final int PATIENCE_MILLIS = 10 * ELECTION_MILLIS; // for a cluster that cannot recover
+    private static final int PATIENCE_MILLIS = 10 * ELECTION_MILLIS;
+    private static final int REPAIRS_MAX = 6;
     private static final int RECOVERY_MILLIS = 100 * ELECTION_MILLIS;
     private static final int[] SEED_COUNTS = {1, 2, 3, 3, 3, 3, 5, 5};
     private static final Bytes PREFIX = Bytes.utf8("k");
@@ -59,6 +63,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         KILL_AT_WRITE,
         WIPE,
         WIPE_OF_ALL_BUT_ONE,
+        WIPE_OF_ALL_SEEDS,
+        STALLED_APPLY,
         CLONE,
         DAMAGE,
         NAME_TWICE,
@@ -78,26 +84,36 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         DIRECTORY_REFUSED,
         OTHER_CLUSTER_MET,
         JOIN_WITHOUT_CERTIFICATE,
+        FORCED,
+        FORCE_REFUSED,
+        FLAG_IGNORED,
+        JOINED_NEW_HISTORY,
+        QUORUM_RECOVERED,
+        HISTORY_CHOSEN,
+        KNOWN_DATA_DISCARDED,
         SNAPSHOT,
-        WRITE,
-        ENDED_WHOLE,
-        ENDED_WAITING
+        WRITE
     }
 
     final List<Pod> pods = new ArrayList<>();
-    final AutopilotRules rules = new AutopilotRules(pods, this::millis, this::count);
+    final AutopilotRules rules = new AutopilotRules(this);
     final UrlNetwork network = new UrlNetwork(this, this::millis, rules);
     final LogLimits limits;
+    final AutopilotFaults faults;
     private final Random random;
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     private final InitialCluster seeds;
-    private final AutopilotFaults faults;
+    private final AutopilotOperator operator;
+    private final List<Planned> planned = new ArrayList<>();
     private final Path folder;
     private long millis;
     private long events;
+    private long progress; // number of steps towards a whole cluster
     private int numbers; // of pods, folders and keys
     private boolean quiet; // the faults have ended
     private long hash = 1125899906842597L;
+
+    private record Planned(long dueMillis, Runnable action) {}
 
     AutopilotSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L); // the first numbers of neighbouring seeds are alike
@@ -115,6 +131,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         seeds = InitialCluster.parse(
                 pods.stream().limit(voters).map(Pod::identity).collect(Collectors.joining(",")));
         faults = new AutopilotFaults(this, voters);
+        operator = new AutopilotOperator(this);
     }
 
     Pod addPod(String name, String url, boolean seed) {
@@ -133,6 +150,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                 .withName(pod.name)
                 .withCluster(cluster -> cluster.withInitialMembers(Optional.of(seeds))
                         .withToken(pod.token)
+                        .withForceNew(pod.force)
                         .withAutopilot(autopilot))
                 .withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)).withListenUrls(List.of(pod.url)))
                 .withConsensus(consensus ->
@@ -163,8 +181,24 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         return millis;
     }
 
+    void after(int delayMillis, Runnable action) {
+        planned.add(new Planned(millis + delayMillis, action));
+    }
+
+    /** Returns for how long the apply thread of a seed that joins makes no progress. */
+    int drawStallMillis() {
+        if (quiet || dice(4) != 0) {
+            return 0;
+        }
+        count(Kind.STALLED_APPLY);
+        return dice(10 * ELECTION_MILLIS);
+    }
+
     void count(Kind kind) {
         counts.merge(kind, 1, Integer::sum);
+        if (EnumSet.of(Kind.FOUNDED, Kind.FORCED, Kind.ADMITTED, Kind.PROMOTED).contains(kind)) {
+            progress++;
+        }
     }
 
     Set<Kind> occurred() {
@@ -202,6 +236,12 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.STOPPED_AS_REMOVED);
         } else if (cause instanceof AutopilotException && !pod.hasSoundDirectory()) {
             count(Kind.DIRECTORY_REFUSED);
+        } else if (cause instanceof AutopilotException
+                && String.valueOf(cause.getMessage()).startsWith("force-new")) {
+            rules.require(pod.force && !process.hasWritten, "a forced recovery is refused before any write", pod);
+            count(Kind.FORCE_REFUSED);
+            pod.directory.refusedForce = quiet;
+            pod.force = false; // as its message advises
         } else if (cause instanceof AutopilotException && counts.getOrDefault(Kind.FOUNDED, 0) > 1) {
             count(Kind.OTHER_CLUSTER_MET);
             rules.metOtherCluster();
@@ -233,12 +273,18 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     /** Advances the time, and runs all that becomes due in random order. */
     private void step() {
         millis += STEP_MILLIS;
+        List<Planned> due =
+                planned.stream().filter(one -> one.dueMillis <= millis).toList();
+        planned.removeAll(due);
+        due.forEach(one -> one.action.run());
         for (Pod pod : pods) {
             if (pod.process == null && millis >= pod.startMillis) {
                 InstanceProcess next = new InstanceProcess(pod, this);
                 pod.process = next;
                 next.crashIn(!quiet && dice(6) == 0 ? 1 + dice(12) : 0);
                 next.execute(next::start);
+            } else if (pod.process != null) {
+                rules.recovery.observe(pod.process);
             }
         }
         for (boolean busy = true; busy; ) {
@@ -254,7 +300,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     // ---------------------------------------------------------------- clients
 
     private CompletableFuture<?> write(InstanceProcess process) {
-        Bytes key = Bytes.utf8("k" + numbers++);
+        Bytes key = Bytes.utf8("k" + numbers++ + ";");
         long floor = rules.cluster(process.clusterId).revision;
         return request(
                 process,
@@ -298,28 +344,38 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     void run(int count) {
         while (events < count && millis < 2L * count) {
             faults.step();
+            operator.step();
             useAnyInstance();
             step();
         }
         quiet = true;
+        planned.clear();
         faults.end();
-        long end = millis;
-        await("a cluster whose majority has survived becomes whole", () -> {
-            useAnyInstance();
-            return isWhole() || (millis - end > PATIENCE_MILLIS && hasLostMajority());
-        });
-        if (!isWhole()) {
-            count(Kind.ENDED_WAITING);
-            return;
+        for (int repairs = 0; !becomesWhole(); repairs++) {
+            rules.require(repairs < REPAIRS_MAX, "the remedies lead to a whole cluster");
+            operator.repair();
         }
         List<InstanceProcess> all =
                 pods.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
         repeat("a write succeeds after the faults", () -> write(all.get(dice(all.size()))));
         all.forEach(process -> repeat("each instance has all writes", () -> read(process)));
-        count(Kind.ENDED_WHOLE);
         if (dice(4) == 0) {
             joinWithoutCertificate(all.get(0));
         }
+    }
+
+    /** Waits until the cluster is whole, or has not changed its directories and members for a while. */
+    private boolean becomesWhole() {
+        long[] last = {progress, millis};
+        await("the autopilot comes to rest", () -> {
+            useAnyInstance();
+            if (progress != last[0]) {
+                last[0] = progress;
+                last[1] = millis;
+            }
+            return isWhole() || millis - last[1] > 3 * PATIENCE_MILLIS;
+        });
+        return isWhole();
     }
 
     private void await(String rule, BooleanSupplier condition) {
@@ -345,7 +401,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         long clusterId = pods.get(0).directory.clusterId();
         for (Pod pod : pods) {
             InstanceProcess process = pod.process;
-            if (process == null || !process.ready || process.clusterId != clusterId || pod.directory.aside != null) {
+            if (process == null || !process.ready || process.clusterId != clusterId || !hasSettledOldData(process)) {
                 return false;
             }
             ClusterHistory cluster = rules.cluster(clusterId);
@@ -357,7 +413,16 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         return rules.cluster(clusterId).members().size() == pods.size();
     }
 
-    private boolean hasLostMajority() {
+    /**
+     * Data that was set aside is deleted, unless a forced recovery came later and the instance reports that it stays.
+     */
+    private boolean hasSettledOldData(InstanceProcess process) {
+        return process.directory.asides.entrySet().stream()
+                .allMatch(aside -> aside.getValue().data().clusterId() != process.clusterId
+                        && process.reports(aside.getKey() + " is kept"));
+    }
+
+    boolean hasLostMajority() {
         return pods.stream()
                 .filter(pod -> pod.seed && pod.directory.clusterId() != 0)
                 .anyMatch(pod -> !hasMajority(rules.cluster(pod.directory.clusterId()), Set.of()));

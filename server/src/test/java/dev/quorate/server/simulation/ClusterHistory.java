@@ -6,6 +6,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.MemberRecords;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,11 +16,13 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** What has happened in one cluster, derived from the applied entries and the responses to clients. */
 final class ClusterHistory {
     final int number; // in the order of the foundings
     final long id;
+    final @Nullable ClusterHistory parent; // the history that a forced recovery has continued
     final List<Member> founders;
     final Map<Long, Entry> applied = new HashMap<>();
     final Map<Long, Long> admittedAt = new HashMap<>(); // index of the entry, by member id
@@ -27,15 +30,51 @@ final class ClusterHistory {
     final NavigableMap<Long, Map<Long, Member>> configurations = new TreeMap<>(); // by the index of their entry
     long revision; // the highest of all responses
 
-    record Write(Bytes key, long revision) {}
+    record Write(Bytes key, long revision, Entry entry) {}
 
     ClusterHistory(int number, long id, List<Member> founders) {
         this.number = number;
         this.id = id;
         this.founders = founders;
+        parent = null;
         Map<Long, Member> first = new TreeMap<>();
         founders.forEach(founder -> first.put(founder.id(), founder));
         configurations.put(0L, first);
+    }
+
+    /** Continues a history from the store of a survivor, which had these acknowledged writes. */
+    ClusterHistory(long id, ClusterHistory parent, long appliedIndex, List<Write> kept) {
+        this.id = id;
+        this.parent = parent;
+        number = parent.number;
+        founders = parent.founders;
+        applied.putAll(parent.applied);
+        applied.keySet().removeIf(index -> index > appliedIndex);
+        admittedAt.putAll(parent.admittedAt);
+        admittedAt.values().removeIf(index -> index > appliedIndex);
+        configurations.putAll(parent.configurations.headMap(appliedIndex, true));
+        confirmed.addAll(kept);
+        revision = kept.stream().mapToLong(Write::revision).max().orElse(0);
+    }
+
+    /** Returns the history that was bootstrapped. */
+    ClusterHistory root() {
+        return parent == null ? this : parent.root();
+    }
+
+    /** Returns whether this is a history, or continues it. */
+    boolean continues(long clusterId) {
+        return id == clusterId || (parent != null && parent.continues(clusterId));
+    }
+
+    /** Returns the last entry up to an index that writes a key. */
+    Entry entryOf(Bytes key, long lastIndex) {
+        for (long index = lastIndex; ; index--) {
+            Entry entry = Objects.requireNonNull(applied.get(index));
+            if (new String(entry.data().toArray(), StandardCharsets.ISO_8859_1).contains(key.toUtf8())) {
+                return entry;
+            }
+        }
     }
 
     Map<Long, Member> members() {

@@ -5,6 +5,8 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.server.autopilot.Instance;
 import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Data directory of a simulated instance. It survives crashes; a wipe replaces it with a new one. */
@@ -15,8 +17,7 @@ final class InstanceDirectory {
     @Nullable
     Bytes record;
 
-    @Nullable
-    Bytes aside;
+    final SortedMap<String, Aside> asides = new TreeMap<>();
 
     @Nullable
     Data data;
@@ -27,6 +28,10 @@ final class InstanceDirectory {
 
     boolean hadToken;
     boolean damaged;
+    boolean hadFlag; // force-new-cluster has been set since a start that ran Raft or forced a recovery
+    boolean refusedForce;
+
+    record Aside(Bytes record, Data data) {}
 
     /** Store and log. The ids are those in the head of the log. */
     record Data(long memberId, long clusterId, SimulatedDisk log, SimulatedStorage store, Path snapshots) {}
@@ -44,14 +49,14 @@ final class InstanceDirectory {
     }
 
     boolean isEmpty() {
-        return data == null && aside == null && clusterId() == 0 && !damaged;
+        return data == null && asides.isEmpty() && clusterId() == 0 && !damaged;
     }
 
     /** Returns a copy. It shares the data, since no process may get as far as opening that. */
     InstanceDirectory copy() {
         InstanceDirectory copy = new InstanceDirectory(owner);
         copy.record = record;
-        copy.aside = aside;
+        copy.asides.putAll(asides);
         copy.data = data;
         return copy;
     }

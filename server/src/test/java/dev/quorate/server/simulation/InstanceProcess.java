@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.simulation.SimulatedDisk;
@@ -31,36 +32,46 @@ import dev.quorate.server.autopilot.SeedCalls;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import dev.quorate.server.simulation.InstanceDirectory.Aside;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
 import dev.quorate.server.transfer.ReceivedSnapshots;
+import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Process of an instance with the autopilot. It starts in the order of {@code RunningMember.boot}. */
+/** Process of an instance with the autopilot. It starts in the order of {@code MemberStartup}. */
 final class InstanceProcess extends SimulatedProcess {
     private static final RowFiles FORMAT = new RowFiles();
-    private static final Actions ACTIONS = new Actions(Metrics.NONE, null);
 
     final Pod pod;
     final InstanceDirectory directory;
     final SimulatedTimer timer;
+    final long startMillis;
     private final SimulatedTimer ticks;
     private final AutopilotSimulation world;
     private final AutopilotRules rules;
     private final MemberConfig config;
     private @Nullable MemberAutopilot pilot;
     private @Nullable Throwable failure;
+    private final Set<String> problems = new TreeSet<>();
     private String awaited = "";
+    private long stalledMillis; // until then, the apply thread does not run
 
     UrlNetwork.@Nullable Port port; // null while it does not listen
 
@@ -73,12 +84,14 @@ final class InstanceProcess extends SimulatedProcess {
     long clusterId; // 0 until Raft starts
     long appliedIndex;
     boolean ready;
+    boolean hasWritten;
 
     InstanceProcess(Pod pod, AutopilotSimulation world) {
         super(0);
         this.pod = pod;
         this.world = world;
         rules = world.rules;
+        startMillis = world.millis();
         config = world.configOf(pod);
         directory = pod.directory;
         timer = new SimulatedTimer(pod.clock, this::fail);
@@ -86,19 +99,21 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     void start() {
+        rules.recovery.observe(this);
         LocalInstance self = new LocalInstance(config, new Store(), world::nextLong);
         rules.opened(this);
-        SeedCalls seeds = new SeedCalls(self, this::ask, pod.clock, timer, text -> awaited = text);
-        JoinProtocol lobby = new JoinProtocol(seeds, ACTIONS);
-        after(lobby.checkRemoval(), () -> {
+        SeedCalls seeds = new SeedCalls(
+                self, this::ask, new Actions(new ProblemGauges(), null), pod.clock, timer, text -> awaited = text);
+        JoinProtocol protocol = new JoinProtocol(seeds, () -> pod.hasBackup ? "has a backup" : "");
+        after(protocol.checkRemoval(), () -> {
             if (!self.isWaiting()) {
                 boot(seeds);
                 return;
             }
             UrlNetwork.Port waiting = world.network.port(this, directory.memberId(), 0);
-            waiting.handle(Report.CALL, lobby::answer);
+            waiting.handle(Report.CALL, protocol::answer);
             port = waiting;
-            after(lobby.await(), () -> {
+            after(protocol.await(), () -> {
                 waiting.close();
                 timer.schedule(() -> boot(seeds), world.dice(100), TimeUnit.MILLISECONDS);
             });
@@ -140,12 +155,18 @@ final class InstanceProcess extends SimulatedProcess {
         Member restored = assembly.member();
         seeds.self()
                 .adopt(data.memberId(), data.clusterId(), restored.membership().member(data.memberId()));
-        MemberAutopilot autopilot = new MemberAutopilot(seeds, ACTIONS, restored, peers, this::fail);
+        MemberAutopilot autopilot = new MemberAutopilot(seeds, restored, peers, this::fail);
         pilot = autopilot;
         clusterId = data.clusterId();
         appliedIndex = restored.restoredIndex();
+        if (pod.force && directory.hadFlag) {
+            world.count(Kind.FLAG_IGNORED);
+        }
         rules.startsRaft(this, data);
         boolean blank = disk.lastIndex() == 0 && disk.state().equals(HardState.EMPTY);
+        if (blank && pod.seed && !stored.founder()) {
+            stalledMillis = world.millis() + world.drawStallMillis();
+        }
         (blank ? stored.members() : restored.membership().members())
                 .stream()
                         .filter(other -> other.id() != data.memberId())
@@ -216,7 +237,7 @@ final class InstanceProcess extends SimulatedProcess {
         for (int i = 0; i < count && !isDead(); i++) {
             int at = (first + i) % count;
             SimulatedTimer tasks = at == 0 ? timer : ticks;
-            if (at < 2 ? tasks.isReady() : threads.get(at - 2).isReady()) {
+            if (at < 2 ? tasks.isReady() : canRun(threads.get(at - 2))) {
                 execute(at < 2 ? tasks::runOne : threads.get(at - 2)::run);
                 return true;
             }
@@ -224,12 +245,26 @@ final class InstanceProcess extends SimulatedProcess {
         return false;
     }
 
+    private boolean canRun(SimulatedWorker thread) {
+        return thread.isReady()
+                && (world.millis() >= stalledMillis || !thread.name().endsWith("apply"));
+    }
+
+    boolean isLeader() {
+        return node != null && node.status().isLeader();
+    }
+
+    /** Returns whether the instance reports a text as a wait or a problem. */
+    boolean reports(String text) {
+        return awaited.contains(text) || problems.stream().anyMatch(problem -> problem.contains(text));
+    }
+
     String awaited() {
         return awaited;
     }
 
     String describe() {
-        return (node == null ? "lobby" : node.status()) + (ready ? " ready" : " waits for " + awaited);
+        return (node == null ? "starting" : node.status()) + (ready ? " ready" : " waits for " + awaited);
     }
 
     @Override
@@ -270,6 +305,29 @@ final class InstanceProcess extends SimulatedProcess {
         return pod.toString();
     }
 
+    /** Collects the problems that the autopilot reports. */
+    private final class ProblemGauges implements Metrics {
+        @Override
+        public Counter counter(String name, String help, String... labels) {
+            return NONE.counter(name, help, labels);
+        }
+
+        @Override
+        public void gauge(String name, String help, DoubleSupplier value, String... labels) {
+            problems.add(labels[1]);
+        }
+
+        @Override
+        public void removeGauge(String name, String help, String... labels) {
+            problems.remove(labels[1]);
+        }
+
+        @Override
+        public Histogram histogram(String name, String help, double[] buckets, String... labels) {
+            return NONE.histogram(name, help, buckets, labels);
+        }
+    }
+
     /** The process may die before and after each change. */
     private final class Store implements InstanceStore {
         @Override
@@ -296,32 +354,66 @@ final class InstanceProcess extends SimulatedProcess {
         public void setAside(long id) {
             change(() -> {
                 rules.setsAside(InstanceProcess.this);
-                directory.aside = directory.record;
+                directory.asides.put(
+                        Long.toHexString(id),
+                        new Aside(Objects.requireNonNull(directory.record), Objects.requireNonNull(directory.data)));
                 directory.record = null;
                 directory.data = null;
             });
         }
 
         @Override
-        public @Nullable Bytes readAside() {
-            return directory.aside;
+        public @Nullable SurvivorLog readLog() {
+            Data data = directory.data;
+            if (data == null) {
+                return null;
+            }
+            SimulatedDisk disk = data.log();
+            SimulatedEngine engine = new SimulatedEngine(InstanceProcess.this, data.store());
+            ReceivedSnapshots.in(data.snapshots(), FORMAT).recover(engine, disk.mark());
+            engine.flush();
+            return new SurvivorLog(
+                    data.memberId(),
+                    data.clusterId(),
+                    new StoredLog(disk.state(), disk.mark(), disk.entries()),
+                    StoreReplacement.storedIndex(engine),
+                    Membership.restore(engine));
         }
 
         @Override
-        public boolean deleteAside() {
-            boolean exists = directory.aside != null;
-            if (exists) {
-                change(() -> {
-                    rules.deletesAside(InstanceProcess.this);
-                    directory.aside = null;
-                });
-            }
-            return exists;
+        public void replaceLog(Bytes record, SurvivorLog old, StoredLog log) {
+            change(() -> {
+                Instance next = Instance.decode(record);
+                Data before = Objects.requireNonNull(directory.data);
+                SimulatedDisk disk = new SimulatedDisk(next.id(), log.snapshot());
+                log.entries().forEach(entry -> disk.put(entry, rules));
+                disk.put(log.state(), rules);
+                Data data = new Data(next.id(), next.clusterId(), disk, before.store(), before.snapshots());
+                rules.recovery.forces(InstanceProcess.this, before, data, old.applied());
+                directory.data = data;
+                directory.record = record;
+                directory.written = next;
+            });
+        }
+
+        @Override
+        public SortedMap<String, Bytes> readAside() {
+            SortedMap<String, Bytes> records = new TreeMap<>();
+            directory.asides.forEach((place, aside) -> records.put(place, aside.record()));
+            return records;
+        }
+
+        @Override
+        public void deleteAside(String place) {
+            change(() -> rules.deletesAside(
+                    InstanceProcess.this,
+                    Objects.requireNonNull(directory.asides.remove(place)).data()));
         }
 
         private void change(Runnable change) {
             survive();
             change.run();
+            hasWritten = true;
             world.stored(InstanceProcess.this);
             survive();
         }

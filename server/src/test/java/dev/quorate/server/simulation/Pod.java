@@ -17,6 +17,8 @@ final class Pod {
     long startMillis; // of the next process
     long repairMillis = Long.MAX_VALUE; // end of a wrong token, a wrong directory, or of the whole surplus pod
     boolean surplus; // another pod has its name
+    boolean force; // starts with force-new-cluster
+    boolean hasBackup; // on a volume of its own, which survives a wipe
 
     @Nullable
     InstanceProcess process;

@@ -38,6 +38,7 @@ final class UrlNetwork {
             new PriorityQueue<>(Comparator.comparingLong(Flight::dueMillis).thenComparingLong(Flight::number));
     private long sent;
     private int latePercent;
+    private long healedMillis = Long.MIN_VALUE / 2;
 
     private record Flight(long dueMillis, long number, Runnable arrival) {}
 
@@ -62,7 +63,13 @@ final class UrlNetwork {
         latePercent = percent;
     }
 
+    /** Returns the last time at which a link was cut or slow. */
+    long faultMillis() {
+        return cut.isEmpty() && latePercent == 0 ? healedMillis : millis.getAsLong();
+    }
+
     void heal() {
+        healedMillis = faultMillis();
         cut.clear();
         latePercent = 0;
     }
@@ -122,11 +129,17 @@ final class UrlNetwork {
             };
             carry(to, from, complete, () -> {});
         });
-        carry(from, to, serve, () -> {});
+        Runnable arrive = () -> {
+            if (name.equals(Report.CALL) && to.port == port) {
+                rules.recovery.called(to, from, Report.decode(request).instance());
+            }
+            serve.run();
+        };
+        carry(from, to, arrive, () -> {});
         return result;
     }
 
-    /** Creates a peer port; that of an instance in the lobby has the cluster id 0. */
+    /** Creates a peer port; that of an instance that waits for a cluster has the cluster id 0. */
     Port port(InstanceProcess process, long memberId, long clusterId) {
         return new Port(process, memberId, clusterId);
     }

@@ -215,13 +215,6 @@ final class AutopilotCluster implements AutoCloseable {
                     .orElseThrow();
         }
 
-        /** Writes twice through this member. Its log then has the commit index that it knew before. */
-        void awaitStoredCommit() {
-            try (Quorate direct = Quorate.open(ServerCommand.url(port))) {
-                retry(() -> direct.put("first", "") + direct.put("second", ""));
-            }
-        }
-
         void assertHolds(Set<String> keys) {
             try (Quorate direct = Quorate.open(ServerCommand.url(port))) {
                 Set<String> missing = new HashSet<>(keys);

@@ -138,7 +138,6 @@ class AutopilotLife {
         Set<String> keys = cluster.awaitWrites();
         Instance survivor = cluster.seeds.get(2);
         survivor.assertHolds(keys);
-        survivor.awaitStoredCommit();
         List<Instance> wiped = cluster.seeds.subList(0, 2); // with the seed that may found a cluster
         for (Instance seed : wiped) {
             seed.wipe();

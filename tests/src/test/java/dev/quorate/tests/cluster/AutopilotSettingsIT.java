@@ -5,16 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import dev.quorate.Quorate;
-import dev.quorate.QuorateException;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthUserAddRequest;
-import dev.quorate.api.model.Member;
-import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
@@ -26,133 +19,20 @@ import dev.quorate.tests.harness.TestPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Instances in one JVM whose settings are wrong, or change. */
 @Timeout(300)
-class AutopilotSettingsIT {
-    private static final String OFF = "autopilot=false";
-    private static final List<String> SEEDS = List.of("a", "b", "c");
-
-    private final Map<String, Integer> ports = new HashMap<>();
-    private final Queue<EmbeddedMember> started = new ConcurrentLinkedQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "start"));
-    private final Queue<String> log = new ConcurrentLinkedQueue<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.server.autopilot");
-    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-            log.add(event.getFormattedMessage() + event.getKeyValuePairs());
-        }
-    };
-    private final Map<String, String> common = new HashMap<>(
-            Map.of("autopilot", "true", "heartbeat-interval", "30", "election-timeout", "300", "storage", "bbolt"));
-    private List<String> seeds = SEEDS;
-    private String scheme = "http";
-
-    @TempDir
-    Path work;
-
-    @BeforeEach
-    void listen() {
-        appender.start();
-        logger.addAppender(appender);
-    }
-
-    @AfterEach
-    void close() throws InterruptedException {
-        threads.shutdownNow();
-        assertThat(threads.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
-        started.forEach(EmbeddedMember::close);
-        logger.detachAppender(appender);
-    }
-
-    private String url(String name) {
-        return scheme + "://127.0.0.1:" + ports.computeIfAbsent(name, any -> FreePort.next());
-    }
-
-    private String initialCluster() {
-        return seeds.stream().map(name -> name + "=" + url(name)).collect(Collectors.joining(","));
-    }
-
-    private EmbeddedMember.Builder instance(String name, String... changes) {
-        Map<String, String> settings = new HashMap<>(common);
-        settings.putAll(
-                Map.of("name", name, "initial-cluster", initialCluster(), "initial-advertise-peer-urls", url(name)));
-        settings.put("listen-peer-urls", url(name));
-        for (String change : changes) {
-            String[] pair = change.split("=", 2);
-            settings.put(pair[0], pair[1]);
-        }
-        return EmbeddedMember.on(work.resolve(name)).memoryBytes(64 << 20).settings(settings);
-    }
-
-    private Future<EmbeddedMember> start(String name, String... changes) {
-        EmbeddedMember.Builder builder = instance(name, changes);
-        Callable<EmbeddedMember> start = () -> keep(builder.start());
-        return threads.submit(start);
-    }
-
-    private EmbeddedMember keep(EmbeddedMember member) {
-        started.add(member);
-        return member;
-    }
-
-    private Map<String, EmbeddedMember> startAll(List<String> names, String... changes) throws Exception {
-        Map<String, Future<EmbeddedMember>> starts = new HashMap<>();
-        names.forEach(name -> starts.put(name, start(name, changes)));
-        Map<String, EmbeddedMember> members = new HashMap<>();
-        for (Map.Entry<String, Future<EmbeddedMember>> start : starts.entrySet()) {
-            members.put(start.getKey(), start.getValue().get());
-        }
-        return members;
-    }
-
-    private void awaitLog(String text) {
-        Conditions.await("the message " + text, () -> log.stream().anyMatch(line -> line.contains(text)));
-    }
-
-    /** Repeats a call that an election has failed. */
-    private static void confirm(Conditions.Attempt<Object> call) {
-        Conditions.await("a confirmed call", () -> {
-            try {
-                call.run();
-                return true;
-            } catch (QuorateException election) {
-                return false;
-            }
-        });
-    }
-
-    private static List<String> names(EmbeddedMember member, boolean learners) {
-        return member.cluster().memberList(false).join().members().stream()
-                .filter(one -> one.learner() == learners)
-                .map(Member::name)
-                .sorted()
-                .toList();
-    }
-
+class AutopilotSettingsIT extends AutopilotInstances {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             name=a&wal-dir=unused                                    | binds a member to one directory

@@ -31,7 +31,9 @@ final class ClusterFlags {
                         state.equals("new") ? ClusterConfig.State.NEW : ClusterConfig.State.EXISTING)
                 .withToken(in.flag("initial-cluster-token", "Distinguishes clusters with the same peer URLs.")
                         .text(now.token()))
-                .withForceNew(in.flag("force-new-cluster", "Remove all other members at the start and continue alone.")
+                .withForceNew(in.flag(
+                                "force-new-cluster",
+                                "Remove all other members at startup and continue alone. With the autopilot: only once, and only without a quorum.")
                         .bool(now.forceNew()))
                 .withStrictReconfigCheck(
                         in.flag("strict-reconfig-check", "Refuse changes of the membership that could cost the quorum.")

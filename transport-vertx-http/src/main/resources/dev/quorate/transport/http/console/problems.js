@@ -47,5 +47,7 @@ export function* problems(metrics, errors, names) {
   for (const { labels, value: renewBy } of select(metrics, "quorate_certificate_renew_by_timestamp_seconds")) {
     if (metrics.seconds > renewBy) yield `The certificate ${labels.subject} in ${labels.file} is valid only until ${time(value("quorate_certificate_expiry_timestamp_seconds", labels))}. Renew it; if it is an authority that is no longer needed, remove it from its file.`;
   }
-  for (const { labels } of select(metrics, "quorate_certificate_problem")) yield `On this member, ${labels.problem}. Remedy: ${labels.remedy}.`;
+  for (const gauge of ["quorate_certificate_problem", "quorate_autopilot_problem"]) {
+    for (const { labels } of select(metrics, gauge)) yield `On this member, ${labels.problem}. Remedy: ${labels.remedy}.`;
+  }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.boot;
+package dev.quorate.server.runtime;
 
 import java.util.Arrays;
 import java.util.List;
@@ -9,12 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /**
  * Explains why a transport does not link with the libraries of its host. The JVM decides what fits, so no working
  * combination is refused, and a start that succeeds pays nothing.
  */
-final class LibraryConflict {
+@API(status = API.Status.INTERNAL)
+public final class LibraryConflict {
     /** Limit for a chain of causes, which can be a cycle. */
     private static final int CAUSES_MAX = 20;
 
@@ -43,23 +45,17 @@ final class LibraryConflict {
 
     private LibraryConflict() {}
 
-    /** Returns the explanation, with the failure as its cause; empty if the failure is of another kind. */
-    static Optional<BootException> in(Throwable failure) {
+    /** Returns the explanation; empty if the failure is of another kind. */
+    public static Optional<String> in(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .filter(LibraryConflict::isConflict)
                 .findFirst()
-                .map(error -> new BootException(
+                .map(error ->
                         "the transports do not fit the libraries on the class path (" + error + "). Found: " + jars()
                                 + ". They need Netty 4.2, Vert.x 5.1 or later, and one version for all jars of gRPC and for all"
                                 + " of Netty. Depend on dev.quorate:quorate-shaded in place of quorate-transport-*:"
-                                + " it has its own copies of these libraries",
-                        failure));
-    }
-
-    /** Returns the explanation of a conflict, and any other failure unchanged. */
-    static Throwable explained(Throwable failure) {
-        return in(failure).map(Throwable.class::cast).orElse(failure);
+                                + " it has its own copies of these libraries");
     }
 
     private static boolean isConflict(Throwable error) {
@@ -90,7 +86,7 @@ final class LibraryConflict {
     }
 
     /** Returns the name of the innermost jar in the URL of a resource. */
-    static Optional<String> jarOf(String resource) {
+    public static Optional<String> jarOf(String resource) {
         Matcher jar = JAR.matcher(resource);
         return jar.find() ? Optional.of(jar.group(1)) : Optional.empty();
     }

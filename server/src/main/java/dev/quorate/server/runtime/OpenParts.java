@@ -1,24 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.boot;
+package dev.quorate.server.runtime;
 
 import dev.quorate.log.Logs;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
 /** Parts of a member that are open. Closes them in reverse order. Thread-safe. */
-final class OpenParts implements AutoCloseable {
+@API(status = API.Status.INTERNAL)
+public final class OpenParts implements AutoCloseable {
     private static final Logger LOG = Logs.of(OpenParts.class);
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final Function<String, RuntimeException> failure;
     private boolean closed;
 
-    /**
-     * Takes ownership of a part.
-     *
-     * @throws BootException if the member was closed during its start; the part is closed then
-     */
-    <T extends AutoCloseable> T own(T part) {
+    /** @param failure creates the exception for a part that comes too late, from its message */
+    public OpenParts(Function<String, RuntimeException> failure) {
+        this.failure = failure;
+    }
+
+    /** Takes ownership of a part. If the member was closed during its startup, closes the part and throws. */
+    public <T extends AutoCloseable> T own(T part) {
         synchronized (this) {
             if (!closed) {
                 parts.push(part);
@@ -26,10 +31,10 @@ final class OpenParts implements AutoCloseable {
             }
         }
         close(part);
-        throw new BootException("the member was closed during start-up");
+        throw failure.apply("the member was closed during start-up");
     }
 
-    synchronized boolean isClosed() {
+    public synchronized boolean isClosed() {
         return closed;
     }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.boot;
+package dev.quorate.server.datadir;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
@@ -15,7 +15,6 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.apply.LoggedMembers;
-import dev.quorate.server.datadir.V2Entry;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,17 +24,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
 /** Corrects the member rows of a data directory that etcd 3.5 may have written; see {@link LoggedMembers}. */
-final class MemberRows {
+@API(status = API.Status.INTERNAL)
+public final class MemberRows {
     private static final Logger LOG = Logs.of(MemberRows.class);
 
     private MemberRows() {}
 
     /** Called before the rows are read. The store must contain the snapshot at which the log starts. */
-    static void correct(DataDir directory, StorageEngine engine, SnapshotMark snapshot) {
-        WalSurvey log = new WalSurvey(directory.wal());
+    public static void correct(Path wal, Path snap, StorageEngine engine, SnapshotMark snapshot) {
+        WalSurvey log = new WalSurvey(wal);
         if (!LoggedMembers.areNeeded(engine)
                 && (engine.get(Buckets.META, Buckets.STORAGE_VERSION) != null || log.endsWithOwnRecord())) {
             return;
@@ -59,7 +60,7 @@ final class MemberRows {
                 steps.put(index, members -> members.publish(attributes));
             }
         });
-        LoggedMembers members = new LoggedMembers(engine, snapshot.confState(), v2Store(directory, snapshot));
+        LoggedMembers members = new LoggedMembers(engine, snapshot.confState(), v2Store(snap, snapshot));
         steps.values().forEach(step -> step.accept(members));
         members.correctRows();
     }
@@ -69,12 +70,12 @@ final class MemberRows {
         return request == null ? Commands.decode(entry.data()).command() : request.toCommand();
     }
 
-    private static Bytes v2Store(DataDir directory, SnapshotMark snapshot) {
+    private static Bytes v2Store(Path snap, SnapshotMark snapshot) {
         if (snapshot.index() == 0) {
             return Bytes.EMPTY;
         }
         String name = String.format(Locale.ROOT, "%016x-%016x.snap", snapshot.term(), snapshot.index());
-        Path file = directory.snap().resolve(name);
+        Path file = snap.resolve(name);
         try {
             return v2Store(Files.readAllBytes(file));
         } catch (IOException | MalformedProtoException e) {

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.node.SurvivorLog;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Origin and extent of the data of an instance. Immutable.
+ *
+ * <p>A forced recovery continues the log of one survivor under a new cluster id, and records the place as a fork. Only
+ * one without the autopilot keeps the cluster id.
+ *
+ * @param clusterId 0 if the instance has never belonged to a cluster
+ * @param forks the forced recoveries that led to this history, the oldest first
+ * @param end last entry in the log of the instance; null if it is not known
+ */
+@API(status = API.Status.INTERNAL)
+public record History(
+        long clusterId, List<Fork> forks, @Nullable Position end) {
+    /** Place of an entry. The order is that in which Raft compares logs. */
+    record Position(long term, long index) implements Comparable<Position> {
+        static final Position START = new Position(0, 0);
+
+        static Position of(SurvivorLog log, long index) {
+            return new Position(log.termOf(index), index);
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return Comparator.comparingLong(Position::term)
+                    .thenComparingLong(Position::index)
+                    .compare(this, other);
+        }
+    }
+
+    /**
+     * What a survivor has kept of a history.
+     *
+     * @param clusterId of the history that it has left
+     * @param commitIndex the entries up to here were known to be committed
+     */
+    record Fork(long clusterId, long commitIndex, Position end) {
+        /**
+         * Returns whether each entry of a log that can have been acknowledged was kept. Beyond the commit index, only
+         * an equal term proves that two logs match.
+         */
+        boolean covers(Position other) {
+            return other.index <= commitIndex || (other.term == end.term && other.index <= end.index);
+        }
+
+        /** Encodes a fork, or the end of a log. */
+        Bytes encode() {
+            return new ProtoWriter()
+                    .varint(1, clusterId)
+                    .varint(2, commitIndex)
+                    .varint(3, end.term)
+                    .varint(4, end.index)
+                    .toBytes();
+        }
+
+        static Fork decode(Bytes bytes) {
+            long[] fields = new long[5];
+            for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
+                if (in.field() < fields.length) {
+                    fields[in.field()] = in.varint();
+                } else {
+                    in.skip();
+                }
+            }
+            return new Fork(fields[1], fields[2], new Position(fields[3], fields[4]));
+        }
+    }
+
+    static History of(long clusterId) {
+        return new History(clusterId, List.of(), null);
+    }
+
+    History endingAt(@Nullable Position position) {
+        return new History(clusterId, forks, position);
+    }
+
+    /** Returns the history that continues a log after one of its entries. */
+    History forkedAt(SurvivorLog log, long index, long nextClusterId) {
+        Fork fork = new Fork(log.clusterId(), log.commitIndex(), Position.of(log, index));
+        return new History(
+                nextClusterId, Stream.concat(forks.stream(), Stream.of(fork)).toList(), null);
+    }
+
+    /** Returns the fork at which this history has left an older one; empty if it does not descend from that. */
+    Optional<Fork> forkFrom(History older) {
+        return forks.stream()
+                .filter(fork -> fork.clusterId == older.clusterId && !older.forks.contains(fork))
+                .findFirst();
+    }
+
+    /** Returns whether this history is known to have all acknowledged writes of other data. */
+    boolean contains(History other) {
+        return forkFrom(other)
+                .map(fork -> other.end != null && fork.covers(other.end))
+                .orElse(clusterId == other.clusterId && other.forkFrom(this).isEmpty());
+    }
+
+    /** Returns whether two histories began as one cluster. */
+    boolean isRelatedTo(History other) {
+        return clusterIds().anyMatch(id -> other.clusterIds().anyMatch(id::equals));
+    }
+
+    private Stream<Long> clusterIds() {
+        return Stream.concat(Stream.of(clusterId), forks.stream().map(Fork::clusterId));
+    }
+}

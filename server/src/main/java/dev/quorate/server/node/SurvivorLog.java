@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.node;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.MemberRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.apiguardian.api.API;
+
+/**
+ * Raft log of a member that has not started yet, and the logs with which it can continue as the only voter
+ * ({@code --force-new-cluster}). Source: etcd v3.7.1, {@code server/storage/util.go}.
+ *
+ * @param applied last entry applied to the store; it counts as committed even if the log has a lower commit index
+ * @param rows the members in the store
+ */
+@API(status = API.Status.INTERNAL)
+public record SurvivorLog(long memberId, long clusterId, StoredLog log, long applied, Membership rows) {
+    /** The beginning of each refusal. */
+    public static final String REFUSED = "force-new-cluster is refused, and the data is unchanged: ";
+
+    /** The remedy for a member that {@linkplain #isRemoved was removed}. */
+    public static final String REMOVED = "the log has the removal of this member. Use another member, or restore this"
+            + " store: on a copy of the data dir, run \"quoratectl storage convert --to=bbolt\", then \"quoratectl"
+            + " snapshot restore member/snap/db --skip-hash-check\"";
+
+    public long commitIndex() {
+        return Math.max(log.state().commit(), applied);
+    }
+
+    public long lastIndex() {
+        return log.lastIndex();
+    }
+
+    /** Returns the last index without the empty entries that new leaders have appended. */
+    public long lastWriteIndex() {
+        return log.entries().stream()
+                .reduce((last, next) -> next.data().isEmpty() ? last : next)
+                .map(Entry::index)
+                .orElse(lastIndex());
+    }
+
+    /** Returns the term of an entry, or of the snapshot with which the log begins. */
+    public long termOf(long index) {
+        return entries(index - 1, index).stream()
+                .map(Entry::term)
+                .findFirst()
+                .orElse(log.snapshot().term());
+    }
+
+    private List<Entry> entries(long afterIndex, long lastIndex) {
+        return log.entries().stream()
+                .filter(entry -> entry.index() > afterIndex && entry.index() <= lastIndex)
+                .toList();
+    }
+
+    private List<ConfChange> changesUpTo(long index) {
+        return entries(applied, index).stream()
+                .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                .map(entry -> ConfChange.decode(entry.data()))
+                .toList();
+    }
+
+    /** Returns the configuration after an entry from the applied one on. */
+    public ConfState membersAt(long index) {
+        SortedSet<Long> voters = new TreeSet<>(Long::compareUnsigned);
+        SortedSet<Long> learners = new TreeSet<>(Long::compareUnsigned);
+        if (applied == log.snapshot().index() && !log.snapshot().confState().equals(ConfState.EMPTY)) {
+            voters.addAll(log.snapshot().confState().voters());
+            learners.addAll(log.snapshot().confState().learners());
+        } else {
+            rows.members().forEach(member -> (member.learner() ? learners : voters).add(member.id()));
+        }
+        for (ConfChange change : changesUpTo(index)) {
+            switch (change.type()) {
+                case ADD_NODE -> voters.add(change.nodeId());
+                case ADD_LEARNER_NODE -> learners.add(change.nodeId());
+                case REMOVE_NODE -> List.of(voters, learners).forEach(ids -> ids.remove(change.nodeId()));
+                case UPDATE_NODE -> {}
+            }
+        }
+        learners.removeAll(voters);
+        return ConfState.of(List.copyOf(voters), List.copyOf(learners));
+    }
+
+    /** Returns whether this member is removed up to an entry. Its id can then never vote again. */
+    public boolean isRemoved(long index) {
+        return rows.isRemoved(memberId)
+                || changesUpTo(index).stream()
+                        .anyMatch(
+                                change -> change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId);
+    }
+
+    /** Continues after the commit index and discards the later entries, as etcd does. */
+    public RaftBootstrap committedAlone() {
+        List<Entry> forced = removeOthersAfter(commitIndex());
+        return new RaftBootstrap(committed(log.snapshot(), commitIndex(), forced), forced);
+    }
+
+    /**
+     * Returns a new log that begins at the applied entry and commits all later ones: a follower acknowledges a write
+     * before it learns that it is committed.
+     */
+    public StoredLog wholeAlone() {
+        SnapshotMark start =
+                applied == 0 ? SnapshotMark.NONE : new SnapshotMark(applied, termOf(applied), membersAt(applied));
+        return committed(start, lastIndex(), removeOthersAfter(lastIndex()));
+    }
+
+    private StoredLog committed(SnapshotMark start, long lastKept, List<Entry> forced) {
+        List<Entry> entries = new ArrayList<>(entries(start.index(), lastKept));
+        entries.addAll(forced);
+        return new StoredLog(new HardState(term(), log.state().vote(), lastKept + forced.size()), start, entries);
+    }
+
+    /** A torn write can leave entries of a term that the hard state has not reached. */
+    private long term() {
+        return Math.max(log.state().term(), termOf(lastIndex()));
+    }
+
+    /** This member becomes a voter first, since a configuration without voters is invalid. */
+    private List<Entry> removeOthersAfter(long index) {
+        ConfState members = membersAt(index);
+        List<Entry> forced = new ArrayList<>();
+        if (!members.voters().contains(memberId)) {
+            Member self = new Member(memberId, "", List.of("http://localhost:2380"), List.of(), false);
+            Bytes context = members.learners().contains(memberId)
+                    ? MemberRecords.encodeContext(new MemberRecords.Context(self, true))
+                    : MemberRecords.encode(self);
+            forced.add(RaftBootstrap.change(term(), index + 1, ConfChange.Type.ADD_NODE, memberId, context));
+        }
+        SortedSet<Long> others = new TreeSet<>(Long::compareUnsigned);
+        others.addAll(members.voters());
+        others.addAll(members.learners());
+        others.remove(memberId);
+        for (long other : others) {
+            long next = index + 1 + forced.size();
+            forced.add(RaftBootstrap.change(term(), next, ConfChange.Type.REMOVE_NODE, other, Bytes.EMPTY));
+        }
+        return forced;
+    }
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.server.autopilot.History.Fork;
+import dev.quorate.server.autopilot.History.Position;
+import dev.quorate.server.autopilot.Instance.Stage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HistoryTest {
+    private static final History OLD = History.of(1);
+
+    /** The survivor knew entry 10 as committed, and had entries of term 3 up to 12. */
+    private static final Fork FORK = new Fork(1, 10, new Position(3, 12));
+
+    private static final History RECOVERED = new History(2, List.of(FORK), null);
+
+    @ParameterizedTest
+    @CsvSource({"2, 10, true", "3, 12, true", "3, 13, false", "2, 11, false", "4, 12, false"})
+    void containsOnlyALogThatPrecedesTheFork(long term, long index, boolean contained) {
+        History log = OLD.endingAt(new Position(term, index));
+        assertThat(RECOVERED.contains(log)).isEqualTo(contained);
+        History recoveredAgain = new History(3, List.of(FORK, new Fork(2, 50, new Position(5, 50))), null);
+        assertThat(recoveredAgain.contains(log)).isEqualTo(contained);
+    }
+
+    @Test
+    void containsDataWithAnUnknownEndOnlyWithoutARecoveryInBetween() {
+        assertThat(OLD.contains(OLD)).isTrue();
+        assertThat(RECOVERED.contains(RECOVERED)).isTrue();
+        assertThat(RECOVERED.contains(OLD)).isFalse();
+        assertThat(OLD.contains(RECOVERED)).isFalse();
+    }
+
+    @Test
+    void takesAnEqualClusterIdAsNoProof() {
+        History sameId = new History(1, List.of(FORK), null);
+        assertThat(sameId.contains(OLD.endingAt(new Position(3, 13)))).isFalse();
+        assertThat(OLD.contains(sameId)).isFalse();
+    }
+
+    @Test
+    void tellsASplitBrainFromAnotherCluster() {
+        History sibling = new History(3, List.of(FORK), null);
+        History behind = OLD.endingAt(Position.START);
+        assertThat(report(RECOVERED, true).isSplitFrom(report(sibling, false))).isTrue();
+        assertThat(report(RECOVERED, true).isSplitFrom(report(behind, true))).isTrue();
+        assertThat(report(RECOVERED, true).isSplitFrom(report(behind, false))).isFalse();
+        assertThat(report(RECOVERED, true).isSplitFrom(report(History.of(9), true)))
+                .isFalse();
+    }
+
+    @Test
+    void survivesEncoding() {
+        for (History history : List.of(OLD, RECOVERED, RECOVERED.endingAt(Position.START))) {
+            Report report = report(history, true);
+            assertThat(Report.decode(report.encode())).isEqualTo(report);
+        }
+    }
+
+    private static Report report(History history, boolean hasLeader) {
+        Member self = new Member(1, "a", List.of("http://a:2380"), List.of(), true);
+        return new Report(
+                new Instance(self, Stage.MEMBER, history, List.of(), false, "", true),
+                new Report.Status(hasLeader, false, true));
+    }
+}

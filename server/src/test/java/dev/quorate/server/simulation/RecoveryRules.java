@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import dev.quorate.server.simulation.ClusterHistory.Write;
+import dev.quorate.server.simulation.InstanceDirectory.Data;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Rules 8 to 10 and 12 of the autopilot (ADR 0041), which must hold whatever the operator does. */
+final class RecoveryRules {
+    private static final String LAST_COPY = "nothing deletes the last copy of an acknowledged write";
+    private static final String KNOWN_DATA = "no cluster is bootstrapped beside known data";
+
+    private final AutopilotSimulation world;
+    private final AutopilotRules rules;
+
+    // No map here is iterated.
+    private final Map<InstanceProcess, Long> noQuorumMillis = new HashMap<>(); // when it last could reach none
+    private final Map<InstanceProcess, Long> dataCallMillis = new HashMap<>(); // of the last caller with data
+    private final Map<Long, Long> applied = new HashMap<>(); // highest index, by member id
+
+    RecoveryRules(AutopilotSimulation world, AutopilotRules rules) {
+        this.world = world;
+        this.rules = rules;
+    }
+
+    /** Called after each step, and when a process starts. */
+    void observe(InstanceProcess process) {
+        if (!reachesQuorum(process)) {
+            noQuorumMillis.put(process, world.millis());
+        }
+    }
+
+    /** Voters without a leader count only if they are the initial ones, which each log names. */
+    private boolean reachesQuorum(InstanceProcess process) {
+        long clusterId = process.directory.clusterId();
+        if (clusterId == 0 || world.network.faultMillis() >= world.millis() - 2 * ELECTION_MILLIS) {
+            return false;
+        }
+        List<InstanceProcess> seeds = world.pods.stream()
+                .filter(pod -> pod.seed && !pod.surplus && !pod.name.equals(process.pod.name))
+                .filter(pod -> pod.token.equals(process.pod.token) && pod.directory.clusterId() == clusterId)
+                .map(pod -> pod.process)
+                .filter(other -> other != null && other.node != null)
+                .toList();
+        ClusterHistory cluster = rules.cluster(clusterId);
+        return seeds.stream().anyMatch(InstanceProcess::isLeader)
+                || (process.node == null
+                        && process.pod.force
+                        && cluster.parent == null
+                        && cluster.configurations.size() == 1
+                        && ClusterHistory.hasMajority(
+                                cluster.founders,
+                                id -> id == process.directory.memberId()
+                                        || seeds.stream().anyMatch(seed -> seed.directory.memberId() == id)));
+    }
+
+    private void requireNoQuorum(InstanceProcess process, String rule) {
+        Long last = noQuorumMillis.get(process);
+        rules.require(last != null && world.millis() - last < 5 * ELECTION_MILLIS, rule, process);
+    }
+
+    // ---------------------------------------------------------------- rule 8
+
+    /** Returns whether the log of some data, or the store below it, has a write. */
+    private boolean holds(Data data, Write write) {
+        long index = write.entry().index();
+        long offset = index - data.log().mark().index();
+        Entry held = offset <= 0
+                ? rules.cluster(data.clusterId()).applied.get(index)
+                : index > data.log().lastIndex() ? null : data.log().entries().get((int) offset - 1);
+        return held != null && held.data().equals(write.entry().data());
+    }
+
+    private List<Write> acknowledgedIn(Data data) {
+        return rules.cluster(data.clusterId()).confirmed.stream()
+                .filter(write -> holds(data, write))
+                .toList();
+    }
+
+    void deletes(InstanceProcess process, Data old) {
+        Data current = Objects.requireNonNull(process.directory.data);
+        for (Write write : acknowledgedIn(old)) {
+            rules.require(holds(current, write), LAST_COPY, process, write);
+        }
+    }
+
+    // ---------------------------------------------------------------- rule 9
+
+    /**
+     * Called when a forced recovery replaces the log. Rule 2 then holds for each history by itself: the new one owes
+     * its clients exactly those writes of the old one that the survivor had.
+     */
+    void forces(InstanceProcess process, Data old, Data next, long appliedIndex) {
+        rules.require(process.pod.force && !process.directory.hadFlag, "a forced recovery acts once", process);
+        requireNoQuorum(process, "a forced recovery never acts against a quorum that it can reach");
+        rules.require(process.pod.seed, "only seeds vote", process);
+        process.directory.hadFlag = true;
+        List<Write> kept = acknowledgedIn(old);
+        rules.forked(old, next, appliedIndex, kept);
+        kept.forEach(write -> rules.require(holds(next, write), LAST_COPY, process, write));
+        world.count(Kind.FORCED);
+    }
+
+    /** Called before a process changes its record. */
+    void stores(InstanceProcess process, Instance next) {
+        Instance before = process.directory.written;
+        if (before != null
+                && before.stage() == Stage.MEMBER
+                && next.stage() == Stage.REJOINING
+                && rules.cluster(before.clusterId()).members().containsKey(before.id())) {
+            requireNoQuorum(process, "an instance leaves no working quorum for another history");
+        }
+    }
+
+    /** Called when an instance with data enters the history of a forced recovery. */
+    void changesHistory(InstanceProcess process, Data old, ClusterHistory next) {
+        for (Write write : acknowledgedIn(old)) {
+            Entry entry = next.applied.get(write.entry().index());
+            rules.require(
+                    entry != null && entry.data().equals(write.entry().data()),
+                    "an instance with a write after the fork does not join the new history",
+                    process,
+                    write);
+        }
+        world.count(Kind.JOINED_NEW_HISTORY);
+    }
+
+    // ---------------------------------------------------------------- rule 10
+
+    /** Called when a call of the autopilot arrives. */
+    void called(InstanceProcess process, InstanceProcess caller, Instance told) {
+        boolean hasData = told.stage() == Stage.MEMBER || told.stage() == Stage.REJOINING;
+        if (hasData && caller.pod.token.equals(process.pod.token)) {
+            dataCallMillis.put(process, world.millis());
+        }
+    }
+
+    void bootstraps(InstanceProcess founder, List<Member> founders) {
+        Long call = dataCallMillis.get(founder);
+        rules.require(call == null || world.millis() - call > 5 * ELECTION_MILLIS, KNOWN_DATA, "it was called");
+        boolean calm = world.network.faultMillis() < founder.startMillis - 4 * ELECTION_MILLIS;
+        for (Pod pod : world.pods) {
+            boolean listed = founders.stream().anyMatch(member -> member.id() == pod.directory.memberId());
+            rules.require(!listed || !pod.hasBackup, KNOWN_DATA, pod, "has a backup");
+            InstanceProcess learner = pod.seed || pod.surplus || founder.pod.surplus ? null : pod.process;
+            boolean calls = learner != null
+                    && learner.node != null
+                    && learner.startMillis < founder.startMillis
+                    && pod.token.equals(founder.pod.token)
+                    && world.pods.stream().noneMatch(other -> other.surplus);
+            rules.require(!calm || !calls, KNOWN_DATA, pod, "runs");
+        }
+    }
+
+    // ---------------------------------------------------------------- rule 12
+
+    void hasApplied(long memberId, long index) {
+        applied.merge(memberId, index, Math::max);
+    }
+
+    void promotes(InstanceProcess leader, long memberId) {
+        long admitted = Objects.requireNonNull(
+                rules.cluster(leader.clusterId).admittedAt.get(memberId));
+        rules.require(
+                applied.getOrDefault(memberId, 0L) >= admitted,
+                "a seed is promoted when it has applied its log",
+                leader,
+                Long.toHexString(memberId));
+    }
+}

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.model.Member;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalOptions;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
+import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.node.RaftBootstrap;
+import dev.quorate.server.node.SurvivorLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A forced recovery is killed before each of its file operations. */
+class InterruptedRecoveryTest {
+    private static final long OLD = 7;
+    private static final long NEW = 8;
+    private static final Entry UNCOMMITTED = new Entry(2, 3, EntryType.NORMAL, Bytes.utf8("write"));
+
+    @TempDir
+    Path root;
+
+    private static Member member(long id) {
+        return new Member(id, "m" + id, List.of("http://m" + id + ":2380"), List.of(), false);
+    }
+
+    private static Bytes record(long clusterId) {
+        return new ProtoWriter()
+                .bytes(1, MemberRecords.encode(member(1)))
+                .varint(3, clusterId)
+                .toBytes();
+    }
+
+    private static InstanceFolder open(Path data) {
+        return new InstanceFolder(data, () -> DataDir.open(data, null)::close, () -> true, () -> null);
+    }
+
+    private static WalContent log(Path data) {
+        return Wal.read(data.resolve("member/wal")).orElseThrow();
+    }
+
+    @Test
+    void leavesTheOldOrTheNewHistoryWithTheWholeLog() throws IOException {
+        try (InstanceFolder folder = open(root);
+                Wal wal = Wal.create(
+                        WalOptions.of(root.resolve("member/wal"), root.resolve("member/snap"), Bytes.EMPTY), 1, OLD)) {
+            folder.write(record(OLD));
+            wal.append(RaftBootstrap.of(List.of(member(1), member(2))).bootstrap(), new HardState(1, 0, 2));
+            wal.append(List.of(UNCOMMITTED), new HardState(2, 2, 2));
+        }
+        SurvivorLog old = new SurvivorLog(1, OLD, RaftBootstrap.of(log(root)).log(), 0, Membership.of(List.of()));
+        Interruptions.Step recover = data -> {
+            try (InstanceFolder folder = open(data)) {
+                folder.replaceLog(record(NEW), old, old.wholeAlone());
+            }
+        };
+        Set<Long> outcomes = new TreeSet<>();
+
+        Interruptions.of(root, recover).forEach(data -> {
+            try (InstanceFolder folder = open(data)) {
+                long clusterId =
+                        Instance.decode(Objects.requireNonNull(folder.read())).clusterId();
+                outcomes.add(clusterId);
+                assertThat(log(data).clusterId()).isEqualTo(clusterId);
+                assertThat(log(data).entries()).contains(UNCOMMITTED).hasSize(clusterId == OLD ? 3 : 4);
+            }
+            if (log(data).clusterId() == OLD) {
+                recover.run(data);
+            }
+            assertThat(log(data).state().commit()).isEqualTo(4);
+            assertThat(root.resolve("member").toFile().list()).noneMatch(name -> name.startsWith("recovered"));
+        });
+        assertThat(outcomes).containsExactly(OLD, NEW);
+    }
+}
