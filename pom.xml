@@ -313,6 +313,7 @@
           <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
           <excludes>module-info.java</excludes> <!-- Checkstyle cannot parse it -->
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
+          <includeResources>false</includeResources> <!-- with LICENSE as a resource, it would read the target folders of all modules -->
           <consoleOutput>true</consoleOutput>
         </configuration>
         <executions><execution><id>structure</id><phase>process-test-classes</phase><goals><goal>check</goal></goals></execution></executions>

@@ -226,10 +226,10 @@ public final class KvService implements Kv {
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        CompletableFuture<PutResponse> rejection = quota.rejectIfExceeded(Quota.costOf(request));
-        if (rejection != null) {
-            return rejection;
-        }
+        return quota.admit(Quota.costOf(request), () -> admittedPut(request));
+    }
+
+    private CompletableFuture<PutResponse> admittedPut(PutRequest request) {
         try {
             checks.check(request);
         } catch (EtcdException e) {
@@ -269,10 +269,11 @@ public final class KvService implements Kv {
     /** Executes a transaction, and passes it to a function if it can write. */
     CompletableFuture<TxnResponse> txn(
             TxnRequest request, Function<Command.Txn, CompletableFuture<TxnResponse>> propose) {
-        CompletableFuture<TxnResponse> rejection = quota.rejectIfExceeded(Quota.costOf(request));
-        if (rejection != null) {
-            return rejection;
-        }
+        return quota.admit(Quota.costOf(request), () -> admittedTxn(request, propose));
+    }
+
+    private CompletableFuture<TxnResponse> admittedTxn(
+            TxnRequest request, Function<Command.Txn, CompletableFuture<TxnResponse>> propose) {
         try {
             checks.check(request);
         } catch (EtcdException e) {
@@ -366,6 +367,9 @@ public final class KvService implements Kv {
      * {@code server/etcdserver/api/v3rpc/quota.go}.
      */
     static final class QuotaAlarmer {
+        /** Smaller writes are not tracked while they are pending: the reserve of the disk covers them. */
+        private static final int TRACKED_BYTES_MIN = 16 << 10;
+
         private final Quota quota;
         private final MaintenanceService alarms;
 
@@ -374,8 +378,26 @@ public final class KvService implements Kv {
             this.alarms = alarms;
         }
 
-        <T> @Nullable CompletableFuture<T> rejectIfExceeded(long costBytes) {
-            String reason = costBytes == 0 ? null : alarms.refusal(costBytes);
+        /** Starts a write unless it is rejected, and counts a large one against the disk until it has ended. */
+        <T> CompletableFuture<T> admit(long costBytes, Supplier<CompletableFuture<T>> write) {
+            long tracked = costBytes < TRACKED_BYTES_MIN ? 0 : costBytes;
+            long earlierBytes = tracked == 0 ? 0 : alarms.pendingBytes.getAndAdd(tracked);
+            CompletableFuture<T> result = null;
+            try {
+                result = rejectIfExceeded(costBytes, earlierBytes);
+                result = result == null ? write.get() : result;
+                return result;
+            } finally {
+                if (result == null) {
+                    alarms.pendingBytes.addAndGet(-tracked);
+                } else if (tracked > 0) {
+                    var unused = result.whenComplete((response, failure) -> alarms.pendingBytes.addAndGet(-tracked));
+                }
+            }
+        }
+
+        <T> @Nullable CompletableFuture<T> rejectIfExceeded(long costBytes, long pendingBytes) {
+            String reason = costBytes == 0 ? null : alarms.refusal(costBytes, pendingBytes);
             if (reason != null) {
                 return refuse(reason);
             }

@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongFunction;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,8 @@ public final class MaintenanceService implements Maintenance {
     private final SnapshotSender snapshots;
     private final LeaderTransfers transfers;
     private final Downgrades downgrades;
-    private volatile LongFunction<@Nullable String> refusals = costBytes -> null;
+    private volatile WriteCheck refusals = (costBytes, pendingBytes) -> null;
+    final AtomicLong pendingBytes = new AtomicLong(); // of the large writes that were admitted and have not ended
 
     MaintenanceService(
             MemberState state,
@@ -126,14 +127,20 @@ public final class MaintenanceService implements Maintenance {
         return alarm(new AlarmRequest(AlarmAction.ACTIVATE, headers.memberId(), type));
     }
 
-    /** Sets a further check of writes, which returns for the cost of one why it has no space, or null. */
-    public void refuseWrites(LongFunction<@Nullable String> check) {
+    /** Checks the space for a write before it reaches the log. */
+    public interface WriteCheck {
+        /** Returns why the write is rejected, or null. Earlier writes of {@code pendingBytes} are not stored yet. */
+        @Nullable
+        String refusal(long costBytes, long pendingBytes);
+    }
+
+    public void refuseWrites(WriteCheck check) {
         refusals = check;
     }
 
     @Nullable
-    String refusal(long costBytes) {
-        return refusals.apply(costBytes);
+    String refusal(long costBytes, long earlierBytes) {
+        return refusals.refusal(costBytes, earlierBytes);
     }
 
     public boolean isDefragmenting() {
@@ -150,7 +157,7 @@ public final class MaintenanceService implements Maintenance {
         for (AlarmMember alarm : alarms.get(AlarmType.NONE)) {
             errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.alarm());
         }
-        Optional.ofNullable(refusal(0)).ifPresent(errors::add);
+        Optional.ofNullable(refusal(0, 0)).ifPresent(errors::add);
         keyMemory.problem().ifPresent(errors::add);
         long size = engine.sizeOnDisk();
         return CompletableFuture.completedFuture(new StatusResponse(

@@ -27,6 +27,9 @@ final class SpaceMonitor {
     /** Time for the voters to raise the alarm, and for the engine to release temporary files. */
     private static final long LEARNER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Until it is synced, a write takes the WAL, an engine's journal and file, and a copy of a neighbour row. */
+    private static final int COPIES_OF_A_WRITE = 4;
+
     private final RetriedWork defragmentations = new RetriedWork(LOG, "defragment the store");
     private final RetriedWork alarms = new RetriedWork(LOG, "raise the alarm NOSPACE");
     private final DefragBackoff backoff = new DefragBackoff();
@@ -64,14 +67,17 @@ final class SpaceMonitor {
     }
 
     /**
-     * Returns why a write is refused before it reaches the log, or null. Only a write that follows a thirty-second of
-     * the reserve measures the disk.
+     * Returns why a write is refused before it reaches the log, or null. The disk is measured after each thirty-second
+     * of the reserve, whether written or pending.
      */
     @Nullable
-    String refusal(long costBytes) {
+    String refusal(long costBytes, long pendingBytes) {
         long step = volume.reserveBytes() / 32;
-        if (step > 0 && !diskFull && unmeasuredBytes.addAndGet(costBytes) >= step) {
-            measureDisk();
+        if (step > 0 && !diskFull && unmeasuredBytes.addAndGet(costBytes) + pendingBytes >= step) {
+            long left = measureDisk() - COPIES_OF_A_WRITE * (pendingBytes + costBytes);
+            if (pendingBytes > 0 && left < volume.reserveBytes() / 4 && isVoter()) {
+                return "the disk is nearly full, and pending writes need the rest; retry, delete keys, or enlarge the volume";
+            }
         }
         if (diskFull && isVoter()) {
             return "the disk is nearly full; delete keys or other files, or enlarge the volume";
@@ -79,10 +85,11 @@ final class SpaceMonitor {
         return hasAlarm() ? "the store or the disk of a member is full; delete keys, or give it more space" : null;
     }
 
-    private void measureDisk() {
+    private long measureDisk() {
         unmeasuredBytes.set(0);
         long free = freeBytes();
         diskFull = free < volume.reserveBytes() && sizes(free, Work.NONE).isDiskFull();
+        return free;
     }
 
     private long freeBytes() {

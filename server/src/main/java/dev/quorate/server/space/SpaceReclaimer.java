@@ -117,7 +117,9 @@ public final class SpaceReclaimer {
                     autopilot ? services.memory().share(MemoryBudget.Use.KEYS) : null,
                     new HistoryHost());
         }
-        member.maintenance().refuseWrites(cost -> !local.hasAlarm() || isInCharge() ? local.refusal(cost) : null);
+        member.maintenance()
+                .refuseWrites(
+                        (cost, pending) -> !local.hasAlarm() || isInCharge() ? local.refusal(cost, pending) : null);
     }
 
     /** Waits for the end of the thread. Called before the storage is closed. */

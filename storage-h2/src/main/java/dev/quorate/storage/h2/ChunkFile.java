@@ -24,6 +24,7 @@ final class ChunkFile extends SingleFileStore {
     private static final int REWRITE_BYTES_MIN = 4 << 20;
     private static final int REWRITE_BYTES_MAX = 64 << 20;
     private static final int STEP_BYTES_MIN = 64 << 10;
+    private static final int DENSE_PERCENT = 75;
 
     private final LongSupplier freeBytes;
 
@@ -43,18 +44,25 @@ final class ChunkFile extends SingleFileStore {
         return fit(Long.MAX_VALUE, 8);
     }
 
+    /** Returns whether the next commit is likely to extend the file: holes between a few chunks may be too small. */
+    boolean isDense() {
+        return getFillRate() > DENSE_PERCENT;
+    }
+
     private long fit(long bytes, int partsOfFreeSpace) {
         return Math.min(bytes, Math.max(STEP_BYTES_MIN, freeBytes.getAsLong() / partsOfFreeSpace));
     }
 
     @Override
     public boolean compact(int fillPercent, int bytes) {
-        return super.compact(fillPercent, (int) fit(bytes, 4));
+        return super.compact(fillPercent, (int) fit(bytes, 8));
     }
 
     @Override
     public void compactMoveChunks(int fillPercent, long bytes, MVStore store) {
-        super.compactMoveChunks(fillPercent, fit(bytes, 3), store);
+        // The same sync writes the unsaved pages. Both may go to the end of the file, and to the journal.
+        long fitting = freeBytes.getAsLong() / 16 * 7 - store.getUnsavedMemory();
+        super.compactMoveChunks(fillPercent, Math.min(bytes, Math.max(STEP_BYTES_MIN, fitting)), store);
     }
 
     /** Closes the file after a failed attempt to open the store. */
@@ -75,7 +83,7 @@ final class ChunkFile extends SingleFileStore {
             return;
         }
         store.executeFilestoreOperation(() -> {
-            int bytesMax = (int) fit(rewriteBytesMax, 6);
+            int bytesMax = (int) fit(rewriteBytesMax, 8);
             int bytes = Math.min(bytesMax, Math.max(REWRITE_BYTES_MIN, store.getUnsavedMemory()));
             while (!rewriteChunks(bytes, SPARSE_PERCENT) && bytes < bytesMax) {
                 // MVStore skips a chunk with more live bytes than the limit.

@@ -67,6 +67,8 @@ final class MvStoreEngine implements StorageEngine {
     private volatile long durableMark;
     private volatile long commitBytesMax; // unsaved bytes at which a write waits for a commit
     private volatile long unsyncedBytes; // of the commit in progress
+    private volatile int valueBytesMax; // since the store was opened; changed under writing
+    private volatile boolean dense;
     private volatile @Nullable RuntimeException failure;
     private volatile boolean closed;
 
@@ -99,8 +101,9 @@ final class MvStoreEngine implements StorageEngine {
     }
 
     private void limitCommits() {
-        long fitting = store.getFileStore() instanceof ChunkFile chunks ? chunks.commitBytesMax() : Long.MAX_VALUE;
-        commitBytesMax = Math.min(unsavedBytesMax, fitting);
+        ChunkFile chunks = store.getFileStore() instanceof ChunkFile own ? own : null;
+        commitBytesMax = Math.min(unsavedBytesMax, chunks == null ? Long.MAX_VALUE : chunks.commitBytesMax());
+        dense = chunks != null && chunks.isDense();
     }
 
     private MVMap<byte[], byte[]> open(String name) {
@@ -201,6 +204,9 @@ final class MvStoreEngine implements StorageEngine {
                     .put(
                             Arrays.copyOfRange(data, keyOffset, keyOffset + keyLength),
                             Arrays.copyOfRange(data, valueOffset, valueOffset + valueLength));
+            if (valueLength > valueBytesMax) {
+                valueBytesMax = valueLength;
+            }
             liveBytes.addAndGet(valueLength - (before == null ? -keyLength - rowBytes() : before.length));
         }
 
@@ -390,10 +396,10 @@ final class MvStoreEngine implements StorageEngine {
         return file == null ? liveBytes.get() : store.getFileStore().size() + store.getUnsavedMemory();
     }
 
-    /** Changes are written to the journal, and then to the file. */
+    /** Changes are written to the journal, and then to the file. The next one also copies up to two neighbour rows. */
     @Override
     public long diskBytesNeeded() {
-        return file == null ? 0 : 2 * (store.getUnsavedMemory() + unsyncedBytes);
+        return file == null ? 0 : 2 * (store.getUnsavedMemory() + unsyncedBytes + (dense ? 2L * valueBytesMax : 0));
     }
 
     @Override

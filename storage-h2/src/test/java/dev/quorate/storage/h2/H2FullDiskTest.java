@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The journal must not fill a disk that has space for the rows. */
 @Timeout(120)
@@ -80,6 +82,46 @@ final class H2FullDiskTest {
         }
     }
 
+    private void writeLargeRow(StorageEngine engine, int row) {
+        engine.write(new WriteBatch().put(NumberedBatches.ROWS, key(row), Bytes.wrap(new byte[MIB])), ++mark);
+        engine.flush();
+    }
+
+    private void leaveFree(long bytes) {
+        disk.setCapacity(Long.MAX_VALUE);
+        disk.setCapacity(Long.MAX_VALUE - disk.freeBytes() + bytes);
+    }
+
+    @Test
+    void reportsTheLargeNeighboursThatTheNextWriteCopies() {
+        try (StorageEngine engine = open()) {
+            for (int row = 0; row < 8; row++) {
+                writeLargeRow(engine, row);
+                leaveFree(engine.diskBytesNeeded() + 2 * MIB + MIB / 4); // the next row itself, twice
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6, 7, 8, 9, 12})
+    void defragmentsLargeRowsWithinTheFreeSpace(int freeMib) {
+        try (StorageEngine engine = open()) {
+            for (int row = 0; row < 24; row++) {
+                engine.write(new WriteBatch().put(NumberedBatches.ROWS, key(row), Bytes.wrap(new byte[MIB])), ++mark);
+                if (row % 2 == 1) {
+                    engine.flush();
+                }
+            }
+            for (int row = 0; row < 20; row++) {
+                engine.write(new WriteBatch().delete(NumberedBatches.ROWS, key(row)), ++mark);
+            }
+            engine.flush();
+            leaveFree(freeMib * (long) MIB);
+            engine.compact();
+            assertThat(engine.durableMark()).isEqualTo(mark);
+        }
+    }
+
     @Test
     void commitsWithinTheSpaceThatItReports() {
         try (StorageEngine engine = open()) {
@@ -88,7 +130,7 @@ final class H2FullDiskTest {
                 long taken = Long.MAX_VALUE - disk.freeBytes();
                 disk.setCapacity(taken + engine.diskBytesNeeded() + MIB / 4);
                 engine.flush();
-                assertThat(engine.diskBytesNeeded()).isLessThan(MIB / 64);
+                assertThat(engine.diskBytesNeeded()).isLessThan(MIB / 32);
             }
         }
     }

@@ -208,6 +208,7 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         moveAway("a");
         SnapshotRestore.of(backup, work.resolve("a"))
                 .name("a")
+                .storage("bbolt")
                 .initialCluster(Map.of("a", List.of(url("a"))))
                 .run();
         start("a").get();
