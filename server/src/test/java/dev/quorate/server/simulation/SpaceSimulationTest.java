@@ -3,10 +3,16 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.model.PutRequest;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.SpaceSimulation.Kind;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of space management. {@code dev/test/simulate --profile space} runs more seeds. */
@@ -26,6 +32,21 @@ final class SpaceSimulationTest {
             missing.removeAll(simulation.occurred());
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void rejectsALargeWriteWhileThePendingOnesNeedTheDisk() {
+        SpaceMember member = new SpaceMember(new SpaceSimulation(0), 1, true, 128 << 20, 48 << 20);
+        member.bootstrap(List.of(member));
+        member.start();
+        Kv kv = member.member().services().kv();
+        PutRequest large = PutRequest.of(Bytes.utf8("key"), Bytes.wrap(new byte[1 << 20]));
+        var pending = Stream.generate(() -> kv.put(large)).limit(11).toList();
+
+        assertThat(pending).noneMatch(CompletableFuture::isDone);
+        assertThat(kv.put(large)).isCompletedExceptionally();
+        pending.get(0).cancel(false);
+        assertThat(kv.put(large)).isNotDone();
     }
 
     @Test

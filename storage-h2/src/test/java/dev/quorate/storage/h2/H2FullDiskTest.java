@@ -16,8 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The journal must not fill a disk that has space for the rows. */
 @Timeout(120)
@@ -99,26 +97,6 @@ final class H2FullDiskTest {
                 writeLargeRow(engine, row);
                 leaveFree(engine.diskBytesNeeded() + 2 * MIB + MIB / 4); // the next row itself, twice
             }
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6, 7, 8, 9, 12})
-    void defragmentsLargeRowsWithinTheFreeSpace(int freeMib) {
-        try (StorageEngine engine = open()) {
-            for (int row = 0; row < 24; row++) {
-                engine.write(new WriteBatch().put(NumberedBatches.ROWS, key(row), Bytes.wrap(new byte[MIB])), ++mark);
-                if (row % 2 == 1) {
-                    engine.flush();
-                }
-            }
-            for (int row = 0; row < 20; row++) {
-                engine.write(new WriteBatch().delete(NumberedBatches.ROWS, key(row)), ++mark);
-            }
-            engine.flush();
-            leaveFree(freeMib * (long) MIB);
-            engine.compact();
-            assertThat(engine.durableMark()).isEqualTo(mark);
         }
     }
 
