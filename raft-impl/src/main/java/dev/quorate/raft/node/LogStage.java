@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The log thread. Each durable write contains everything that was queued during the previous one, without waiting for
  * more.
  *
- * <p>A new commit index alone does not cause a write; it is written with the next entries. After a failed write nothing
- * is written any more.
+ * <p>A new commit index alone does not cause a write; it is written with the next entries. One that commits a
+ * configuration change does, or an idle cluster would restart with its former quorum. After a failed write nothing is
+ * written any more.
  */
 final class LogStage {
     /** Result of one durable write: the entries or the snapshot, and the messages that waited for it. */
@@ -44,6 +46,7 @@ final class LogStage {
     private List<Message> responses = new ArrayList<>();
     private HardState state;
     private boolean mustSync;
+    private long changeIndex = Long.MAX_VALUE; // of the last configuration change, until it is committed
     private boolean urgent; // the queued work must be written without waiting for more
     private @Nullable SnapshotMark pendingSnapshot;
     private @Nullable Snapshot received;
@@ -86,7 +89,7 @@ final class LogStage {
      *     must be
      */
     void append(Message work, boolean sync) {
-        boolean wakeNow = sync || hasUrgentResponse(work.responses());
+        boolean wakeNow;
         synchronized (this) {
             if (work.snapshot() != null) {
                 received = work.snapshot();
@@ -97,12 +100,23 @@ final class LogStage {
             if (work.term() != 0) {
                 state = new HardState(work.term(), work.vote(), work.commit());
             }
-            mustSync |= sync;
+            boolean durable = commitsChange(work.entries()) || sync;
+            wakeNow = durable || hasUrgentResponse(work.responses());
+            mustSync |= durable;
             urgent |= wakeNow;
         }
         if (wakeNow) {
             worker.wake();
         }
+    }
+
+    private boolean commitsChange(List<Entry> appended) {
+        for (Entry entry : appended) {
+            changeIndex = entry.type() == EntryType.NORMAL ? changeIndex : entry.index();
+        }
+        boolean commits = state.commit() >= changeIndex;
+        changeIndex = commits ? Long.MAX_VALUE : changeIndex;
+        return commits;
     }
 
     /**

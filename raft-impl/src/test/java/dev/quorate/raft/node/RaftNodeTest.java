@@ -136,6 +136,17 @@ final class RaftNodeTest {
     }
 
     @Test
+    void writesTheCommitIndexOfAConfigurationChangeWithoutAFurtherEntry() throws InterruptedException {
+        log.resume();
+        RaftNode node = start();
+        machine.awaitApplied(2);
+
+        node.changeMembership(new ConfChange(1, ConfChange.Type.ADD_LEARNER_NODE, 8, Bytes.EMPTY), reason -> {});
+
+        Conditions.await("the commit index in the log", () -> log.commitIndex == 3);
+    }
+
+    @Test
     void electsItselfAfterItsVoteIsDurable() throws InterruptedException {
         machine.startAt(1);
         RaftNode node = start();
@@ -387,6 +398,7 @@ final class RaftNodeTest {
         private final Semaphore allowed = new Semaphore(0);
         private final AtomicBoolean fails = new AtomicBoolean();
         private volatile boolean withAnError;
+        private volatile long commitIndex;
         private int writesStarted;
 
         void allow(int count) {
@@ -422,6 +434,7 @@ final class RaftNodeTest {
             }
             synchronized (this) {
                 writes.add(List.copyOf(entries));
+                commitIndex = state.commit();
             }
         }
 
