@@ -6,7 +6,8 @@ enum Check {
     ENDPOINTS("correct --endpoints, or replace the member"),
     ACCESS("check --user; without a majority, only --cert and --auth-jwt-token give access"),
     MEMBERS("check its address and its log, then start or replace it"),
-    QUORUM("start the missing members and check their network; if their data is lost, use --force-new-cluster"),
+    QUORUM(
+            "start the missing members and check their network; if their data is lost, use --force-new-cluster on a voter, or restore a backup"),
     LAG("unless it catches up, check its disk, processor and network"),
     STALL("check its disk and its log, and restart it"),
     VERSIONS("finish the upgrade, one member at a time"),

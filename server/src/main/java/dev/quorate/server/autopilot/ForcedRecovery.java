@@ -26,7 +26,8 @@ final class ForcedRecovery {
         this.actions = actions;
         if (!self.isSeed()) {
             throw refusal(
-                    "this instance is no seed, and only seeds vote. Force a seed that has data. If none has, start"
+                    "this instance is no seed, and only seeds vote: remove the setting here. If the quorum is lost, force a seed"
+                            + " that has data. If none has, start"
                             + " a copy of this data dir with force-new-cluster and without the autopilot, save a snapshot, and"
                             + " restore that for one seed");
         }

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId 0 if the instance has never belonged to a cluster
  * @param forks the forced recoveries that led to this history, the oldest first
  * @param end last entry in the log of the instance; null if it is not known
+ * @param formerId member id of the log, once the instance has given it up; otherwise, or if it is not known, 0
  */
 @API(status = API.Status.INTERNAL)
 public record History(
-        long clusterId, List<Fork> forks, @Nullable Position end) {
+        long clusterId, List<Fork> forks, @Nullable Position end, long formerId) {
     /** Place of an entry. The order is that in which Raft compares logs. */
     record Position(long term, long index) implements Comparable<Position> {
         static final Position START = new Position(0, 0);
@@ -80,18 +81,22 @@ public record History(
     }
 
     static History of(long clusterId) {
-        return new History(clusterId, List.of(), null);
+        return new History(clusterId, List.of(), null, 0);
     }
 
     History endingAt(@Nullable Position position) {
-        return new History(clusterId, forks, position);
+        return new History(clusterId, forks, position, formerId);
+    }
+
+    History leftBy(long memberId) {
+        return new History(clusterId, forks, end, memberId);
     }
 
     /** Returns the history that continues a log after one of its entries. */
     History forkedAt(SurvivorLog log, long index, long nextClusterId) {
         Fork fork = new Fork(log.clusterId(), log.commitIndex(), Position.of(log, index));
         return new History(
-                nextClusterId, Stream.concat(forks.stream(), Stream.of(fork)).toList(), null);
+                nextClusterId, Stream.concat(forks.stream(), Stream.of(fork)).toList(), null, 0);
     }
 
     /** Returns the fork at which this history has left an older one; empty if it does not descend from that. */

@@ -78,7 +78,8 @@ public record Instance(
                 .bytes(4, MemberRecords.encodeAll(members))
                 .bool(5, founder)
                 .string(6, agreedSeeds)
-                .bool(7, forceSeen);
+                .bool(7, forceSeen)
+                .varint(10, history.formerId());
         history.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
         if (history.end() != null) {
             out.bytesAlways(9, new Fork(0, 0, history.end()).encode());
@@ -106,6 +107,7 @@ public record Instance(
         boolean forceSeen = false;
         List<Fork> forks = new ArrayList<>();
         @Nullable Position end = null;
+        long formerId = 0;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
@@ -117,10 +119,11 @@ public record Instance(
                 case 7 -> forceSeen = in.bool();
                 case 8 -> forks.add(Fork.decode(in.bytes()));
                 case 9 -> end = Fork.decode(in.bytes()).end();
+                case 10 -> formerId = in.varint();
                 default -> in.skip();
             }
         }
-        History history = new History(clusterId, List.copyOf(forks), end);
+        History history = new History(clusterId, List.copyOf(forks), end, formerId);
         return new Instance(Objects.requireNonNull(self), stage, history, members, founder, agreedSeeds, forceSeen);
     }
 }

@@ -115,17 +115,22 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     /** Records a forced recovery without the autopilot, if the directory has a record. The cluster id stays. */
-    public static void recordFork(Path data, SurvivorLog log) {
+    public static void recordFork(Path data, SurvivorLog log, long index) {
         Path file = data.resolve("member").resolve(RECORD);
         try {
             Instance stored = Files.exists(file) ? Instance.tryDecode(Bytes.wrap(Files.readAllBytes(file))) : null;
             if (stored != null) {
-                History forked = stored.history().forkedAt(log, log.commitIndex(), stored.clusterId());
+                History forked = stored.history().forkedAt(log, index, stored.clusterId());
                 DurableFiles.write(file, stored.with(forked).encode().toArray());
             }
         } catch (IOException e) {
             throw new AutopilotException("cannot record force-new-cluster in " + file + ": " + FailureText.of(e));
         }
+    }
+
+    /** Returns whether a data directory has run with the autopilot. */
+    public static boolean hasRecord(Path data) {
+        return Files.exists(data.resolve("member").resolve(RECORD));
     }
 
     @Override

@@ -123,7 +123,7 @@ public final class JoinProtocol {
             if (recovery != null) {
                 recovery.heard(report);
             }
-            return state().asResponse(false, knownData());
+            return state().asResponse(false, asking.hasData() ? "" : knownData());
         });
     }
 
@@ -172,9 +172,10 @@ public final class JoinProtocol {
             seeds.waitFor("an operator, since a new cluster would not have the known data: "
                     + self.config().name()
                     + " is empty" + own + (survey.answers().isEmpty() ? "" : "; " + survey.describe())
-                    + ". To keep that data, stop the seeds and run \"quoratectl snapshot restore\" for one of them, with"
-                    + " a backup or a snapshot of that instance. To start empty, move the backups away and stop the"
-                    + " instances that have data");
+                    + ". To keep that data, take a backup or a snapshot of that instance, stop all instances and move their"
+                    + " data dirs away. Then run \"quoratectl snapshot restore\" for one seed, with only that seed in its"
+                    + " --initial-cluster and a new --initial-cluster-token, and start all with their usual settings. To start"
+                    + " empty, move the backups away and stop the instances that have data");
         } else if (!self.isForcing() && (hasListened() || !areAllEmpty(survey))) {
             boolean founds = self.now().stage() != Stage.REJOINING
                     && survey.instances().noneMatch(seed -> seed.stage() == Stage.MEMBER);

@@ -143,7 +143,7 @@ public final class LocalInstance {
 
     /** Called when the id was removed from the cluster. The data stays until a leader has accepted the new id. */
     public synchronized void removed() {
-        drawId(now().history());
+        drawId(now().stage() == Stage.MEMBER ? now().history().leftBy(now().id()) : now().history());
     }
 
     private void drawId(History history) {

@@ -165,7 +165,7 @@ public final class MemberAutopilot {
     private void deleteOldData() {
         self.store().readAside().forEach((place, record) -> {
             Instance old = Instance.tryDecode(record);
-            if (old != null && self.now().history().contains(old.history())) {
+            if (old != null && hasAllWritesOf(old.history())) {
                 self.store().deleteAside(place);
                 actions.report(Actions.Kind.DELETE_OLD_DATA, own.self().name(), "the new member has caught up");
             } else {
@@ -176,6 +176,11 @@ public final class MemberAutopilot {
                                 + " with other ports and without the autopilot. Delete it when it is no longer needed");
             }
         });
+    }
+
+    /** Two restores with one token have the same cluster id. Only the true history has removed the former member. */
+    private boolean hasAllWritesOf(History old) {
+        return self.now().history().contains(old) && (old.formerId() == 0 || membership.isRemoved(old.formerId()));
     }
 
     private void lookForCluster(SeedResponses survey) {

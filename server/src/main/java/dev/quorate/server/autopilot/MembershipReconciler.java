@@ -147,7 +147,9 @@ final class MembershipReconciler {
             seeds.survey(this::surveyed);
         }
         String text = last != null && paused
-                ? "not all seeds have reported the same initial-cluster: " + last.describe()
+                ? last.conflict(self.now())
+                        .map(Throwable::getMessage)
+                        .orElse("not all seeds have reported the same initial-cluster: " + last.describe())
                 : decision.obstacle().orElse("");
         synchronized (this) {
             hindrance = text;

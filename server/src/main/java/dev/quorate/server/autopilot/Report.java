@@ -42,7 +42,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
         return new Report(instance, status, "", "", callerRemoved, reason);
     }
 
-    /** Returns whether two instances have histories of one cluster, and neither may join the other. */
+    /** Returns whether two instances have different histories, and neither may join the other. */
     boolean isSplitFrom(Report other) {
         History own = instance.history();
         History theirs = other.instance.history();
@@ -51,7 +51,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
         } else if (own.forkFrom(theirs).isPresent()) {
             return other.isBarredFrom(own);
         }
-        return own.clusterId() != theirs.clusterId() && own.isRelatedTo(theirs);
+        return own.clusterId() != theirs.clusterId() && instance.hasData() && other.instance.hasData();
     }
 
     /** A member that was added by hand after a recovery without the autopilot does not know that fork. */

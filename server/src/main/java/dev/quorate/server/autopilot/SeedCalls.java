@@ -106,7 +106,7 @@ public final class SeedCalls {
         Report own = state.get();
         if (own.isSplitFrom(other)) {
             problems.report(
-                    "there is a split brain: a forced recovery separates the history of this instance (cluster id "
+                    "there is a split brain: a forced recovery or a restore separates the history of this instance (cluster id "
                             + Long.toHexString(own.instance().clusterId()) + ") from that of "
                             + other.instance().self().name() + " ("
                             + Long.toHexString(other.instance().clusterId())
@@ -166,7 +166,7 @@ public final class SeedCalls {
     void waitFor(String goal, SeedResponses survey) {
         String remedy = "";
         if (survey.answers().values().stream().anyMatch(state.get()::isSplitFrom)) {
-            remedy = ". This is a split brain after a forced recovery: " + SPLIT_BRAIN_REMEDY;
+            remedy = ". This is a split brain: " + SPLIT_BRAIN_REMEDY;
         } else if (!survey.silences().isEmpty()) {
             remedy = ". Start the seeds that do not answer; a StatefulSet needs podManagementPolicy: Parallel, and its"
                     + " Service publishNotReadyAddresses: true";

@@ -5,6 +5,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -28,7 +29,7 @@ public final class ExistingBackups {
         Path reading = folder;
         try {
             if (!Files.notExists(folder)) {
-                Files.newDirectoryStream(folder).close();
+                folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.EXECUTE);
             }
             for (Path backup : BackupRetention.newestFirst(folder)) {
                 reading = backup;

@@ -224,15 +224,18 @@ record StoredMember(
         if (log.isRemoved(log.commitIndex())) {
             throw new BootException(SurvivorLog.REFUSED + SurvivorLog.REMOVED);
         }
-        RaftBootstrap alone = log.committedAlone();
-        if (log.commitIndex() < log.lastIndex()) {
+        // etcd keeps the committed entries. A directory of the autopilot may have the last copy of a later one.
+        boolean whole = InstanceFolder.hasRecord(config.storage().dataDir()) && !log.isRemoved(log.lastIndex());
+        long kept = whole ? log.lastIndex() : log.commitIndex();
+        RaftBootstrap alone = log.aloneAfter(kept);
+        if (kept < log.lastIndex()) {
             LOG.atWarn()
                     .addKeyValue("commit-index", log.commitIndex())
                     .addKeyValue("discarded-entries", log.lastIndex() - log.commitIndex())
                     .log("--force-new-cluster discards the entries that are not known to be committed");
         }
         if (!alone.bootstrap().isEmpty()) {
-            InstanceFolder.recordFork(config.storage().dataDir(), log);
+            InstanceFolder.recordFork(config.storage().dataDir(), log, kept);
         }
         return alone;
     }

@@ -102,10 +102,10 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
                                 change -> change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId);
     }
 
-    /** Continues after the commit index and discards the later entries, as etcd does. */
-    public RaftBootstrap committedAlone() {
-        List<Entry> forced = removeOthersAfter(commitIndex());
-        return new RaftBootstrap(committed(log.snapshot(), commitIndex(), forced), forced);
+    /** Continues the same log after an entry from the commit index on, and discards the later entries. */
+    public RaftBootstrap aloneAfter(long index) {
+        List<Entry> forced = removeOthersAfter(index);
+        return new RaftBootstrap(committed(log.snapshot(), index, forced), forced);
     }
 
     /**

@@ -18,14 +18,14 @@ class HistoryTest {
     /** The survivor knew entry 10 as committed, and had entries of term 3 up to 12. */
     private static final Fork FORK = new Fork(1, 10, new Position(3, 12));
 
-    private static final History RECOVERED = new History(2, List.of(FORK), null);
+    private static final History RECOVERED = new History(2, List.of(FORK), null, 0);
 
     @ParameterizedTest
     @CsvSource({"2, 10, true", "3, 12, true", "3, 13, false", "2, 11, false", "4, 12, false"})
     void containsOnlyALogThatPrecedesTheFork(long term, long index, boolean contained) {
         History log = OLD.endingAt(new Position(term, index));
         assertThat(RECOVERED.contains(log)).isEqualTo(contained);
-        History recoveredAgain = new History(3, List.of(FORK, new Fork(2, 50, new Position(5, 50))), null);
+        History recoveredAgain = new History(3, List.of(FORK, new Fork(2, 50, new Position(5, 50))), null, 0);
         assertThat(recoveredAgain.contains(log)).isEqualTo(contained);
     }
 
@@ -39,25 +39,27 @@ class HistoryTest {
 
     @Test
     void takesAnEqualClusterIdAsNoProof() {
-        History sameId = new History(1, List.of(FORK), null);
+        History sameId = new History(1, List.of(FORK), null, 0);
         assertThat(sameId.contains(OLD.endingAt(new Position(3, 13)))).isFalse();
         assertThat(OLD.contains(sameId)).isFalse();
     }
 
     @Test
-    void tellsASplitBrainFromAnotherCluster() {
-        History sibling = new History(3, List.of(FORK), null);
+    void tellsASplitBrainFromAnInstanceThatMayJoin() {
+        History sibling = new History(3, List.of(FORK), null, 0);
         History behind = OLD.endingAt(Position.START);
         assertThat(report(RECOVERED, true).isSplitFrom(report(sibling, false))).isTrue();
         assertThat(report(RECOVERED, true).isSplitFrom(report(behind, true))).isTrue();
         assertThat(report(RECOVERED, true).isSplitFrom(report(behind, false))).isFalse();
         assertThat(report(RECOVERED, true).isSplitFrom(report(History.of(9), true)))
-                .isFalse();
+                .as("a restore")
+                .isTrue();
     }
 
     @Test
     void survivesEncoding() {
-        for (History history : List.of(OLD, RECOVERED, RECOVERED.endingAt(Position.START))) {
+        for (History history :
+                List.of(OLD, RECOVERED, RECOVERED.endingAt(Position.START).leftBy(7))) {
             Report report = report(history, true);
             assertThat(Report.decode(report.encode())).isEqualTo(report);
         }

@@ -73,6 +73,10 @@ class RaftBootstrapTest {
         return entries.stream().map(entry -> ConfChange.decode(entry.data())).toList();
     }
 
+    private static RaftBootstrap committedAlone(SurvivorLog log) {
+        return log.aloneAfter(log.commitIndex());
+    }
+
     @Test
     void bootstrapsWithOneCommittedEntryPerMember() {
         List<Member> members = List.of(member(1), member(2), member(LARGE));
@@ -112,7 +116,7 @@ class RaftBootstrapTest {
                 change(2, 4, ConfChange.Type.ADD_NODE, 6),
                 normal(3, 5),
                 change(3, 6, ConfChange.Type.REMOVE_NODE, 5));
-        RaftBootstrap start = survivor(content, 0).committedAlone();
+        RaftBootstrap start = committedAlone(survivor(content, 0));
         assertThat(start.log().state()).isEqualTo(new HardState(3, 2, 7));
         assertThat(start.log().entries()).extracting(Entry::index).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
         assertThat(start.bootstrap()).hasSize(3).allMatch(entry -> entry.term() == 3);
@@ -146,7 +150,7 @@ class RaftBootstrapTest {
                 new HardState(1, 0, 2),
                 change(1, 1, ConfChange.Type.ADD_NODE, 2),
                 change(1, 2, ConfChange.Type.ADD_LEARNER_NODE, 1));
-        List<ConfChange> forced = changes(survivor(content, 0).committedAlone().bootstrap());
+        List<ConfChange> forced = changes(committedAlone(survivor(content, 0)).bootstrap());
         assertThat(forced).extracting(ConfChange::nodeId).containsExactly(1L, 2L);
         assertThat(MemberRecords.decodeContext(forced.get(0).context()).promote())
                 .isTrue();
@@ -175,7 +179,7 @@ class RaftBootstrapTest {
                 change(1, 2, ConfChange.Type.ADD_NODE, 2),
                 normal(1, 3),
                 normal(1, 4));
-        RaftBootstrap start = survivor(content, 3, member(1), member(2)).committedAlone();
+        RaftBootstrap start = committedAlone(survivor(content, 3, member(1), member(2)));
         assertThat(start.log().state().commit()).isEqualTo(4);
         assertThat(changes(start.bootstrap())).extracting(ConfChange::nodeId).containsExactly(2L);
     }
@@ -186,8 +190,7 @@ class RaftBootstrapTest {
             wal.append(List.of(normal(1, 1), normal(1, 2)), new HardState(1, 0, 2));
             wal.snapshot(new SnapshotMark(2, 1, ConfState.of(List.of(7L), List.of(8L))));
         }
-        RaftBootstrap start =
-                survivor(Wal.read(options.folder()).orElseThrow(), 2).committedAlone();
+        RaftBootstrap start = committedAlone(survivor(Wal.read(options.folder()).orElseThrow(), 2));
         List<String> forced = new ArrayList<>();
         changes(start.bootstrap()).forEach(change -> forced.add(change.type() + " " + change.nodeId()));
         assertThat(forced).containsExactly("ADD_NODE 1", "REMOVE_NODE 7", "REMOVE_NODE 8");
@@ -202,7 +205,7 @@ class RaftBootstrapTest {
                 change(1, 2, ConfChange.Type.ADD_NODE, 2),
                 normal(1, 3),
                 normal(1, 4));
-        RaftBootstrap start = survivor(content, 0).committedAlone();
+        RaftBootstrap start = committedAlone(survivor(content, 0));
         try (Wal wal = Wal.open(options, content)) {
             wal.append(start.bootstrap(), start.log().state());
         }

@@ -8,6 +8,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.simulation.Chance;
@@ -236,8 +237,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.STOPPED_AS_REMOVED);
         } else if (cause instanceof AutopilotException && !pod.hasSoundDirectory()) {
             count(Kind.DIRECTORY_REFUSED);
-        } else if (cause instanceof AutopilotException
-                && String.valueOf(cause.getMessage()).startsWith("force-new")) {
+        } else if (cause instanceof AutopilotException && FailureText.of(cause).startsWith("force-new")) {
             rules.require(pod.force && !process.hasWritten, "a forced recovery is refused before any write", pod);
             count(Kind.FORCE_REFUSED);
             pod.directory.refusedForce = quiet;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -206,15 +207,79 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         first.interrupt();
         first.join();
         moveAway("a");
+        restoreFirstSeed(backup);
+        start("a").get();
+        for (Future<EmbeddedMember> seed : waiting) {
+            assertHas(seed.get(), "before");
+        }
+    }
+
+    private void restoreFirstSeed(Path backup) {
         SnapshotRestore.of(backup, work.resolve("a"))
                 .name("a")
                 .storage("bbolt")
                 .initialCluster(Map.of("a", List.of(url("a"))))
                 .run();
-        start("a").get();
-        for (Future<EmbeddedMember> seed : waiting) {
-            assertHas(seed.get(), "before");
+    }
+
+    @Test
+    void reportsARestoreBesideAQuorum() throws Exception {
+        Map<String, EmbeddedMember> members = startAll(SEEDS);
+        save(of(members, "a"), work.resolve("backup.db"));
+        of(members, "a").close();
+        moveAway("a");
+        restoreFirstSeed(work.resolve("backup.db"));
+        start("a");
+        awaitLog("from that of a (");
+        awaitLog("from that of b (");
+    }
+
+    @Test
+    void keepsTheDataOfAnEarlierRestoreWithTheSameClusterId() throws Exception {
+        Path backup = work.resolve("backup.db");
+        EmbeddedMember source = startCopy("source");
+        save(source, backup);
+        source.close();
+        restoreFirstSeed(backup);
+        Map<String, EmbeddedMember> members = startAll(SEEDS);
+        put(of(members, "c"), "later");
+        long id = of(members, "c").maintenance().status().join().header().memberId();
+        Conditions.await("the removal", () -> {
+            of(members, "a")
+                    .cluster()
+                    .memberRemove(id)
+                    .handle((done, failure) -> null)
+                    .join();
+            return of(members, "c").failure().toCompletableFuture().isDone();
+        });
+        SEEDS.forEach(name -> of(members, name).close());
+        moveAway("a");
+        moveAway("b");
+
+        restoreFirstSeed(backup);
+        startAll(SEEDS);
+        awaitLog("is kept, since it may have writes");
+    }
+
+    /** Copies the directory of an idle member, as a crash would leave it. The store of rocksdb has nothing yet. */
+    private void copyLive(String name, String target) throws IOException {
+        Path source = work.resolve(name);
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file :
+                    files.filter(one -> !one.toString().endsWith(".tmp")).toList()) {
+                Files.copy(file, work.resolve(target).resolve(source.relativize(file)));
+            }
         }
+    }
+
+    @Test
+    void readsTheLastWriteInACopyOfACrashedInstance() throws Exception {
+        common.put("storage", "rocksdb");
+        EmbeddedMember member = of(startAll(SEEDS), "a");
+        put(member, "last");
+        assertHas(member, "last");
+        copyLive("a", "copy");
+        assertHas(startCopy("copy"), "last");
     }
 
     private static void save(EmbeddedMember member, Path file) throws IOException {
