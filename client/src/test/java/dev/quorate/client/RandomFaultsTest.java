@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ class RandomFaultsTest {
     private static final List<String> KEYS = List.of("x", "y", "z");
 
     @Test
+    @Tag("slow")
     void appliesNoWriteTwiceAndMissesNoEvent() {
         for (int seed = 0; seed < SEEDS; seed++) {
             try {

@@ -26,6 +26,7 @@ import dev.quorate.api.model.TxnResponse;
 import dev.quorate.txn.TxnExecutor;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Responses whose records are read when they are sent, compared with whole ones. */
@@ -99,6 +100,7 @@ class DeferredRecordsTest {
     }
 
     @Test
+    @Tag("slow")
     void equalWholeResponsesWhileKeysChange() {
         share.take(SHARE_BYTES / 2);
         int deferred = 0;

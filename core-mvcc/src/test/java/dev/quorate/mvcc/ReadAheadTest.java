@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ class ReadAheadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 64 << 10})
+    @Tag("slow")
     void givesTheSameResponsesWhereverTheEngineStops(int cacheBytes) {
         fill(20);
         MvccStore store = readingAhead(count -> random.nextBoolean() ? count : random.nextInt(count + 1));

@@ -14,11 +14,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the tree with a linear search in random ranges. */
 class IntervalTreeTest {
     @Test
+    @Tag("slow")
     void findsExactlyRangesThatContainKey() {
         for (long seed = 1; seed <= 100; seed++) {
             Random random = new Random(seed);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ class WatchHubThreadsTest {
     private volatile boolean committed;
 
     @Test
+    @Tag("slow")
     void deliversEveryEventOnceDuringConcurrentCommits() throws InterruptedException {
         WatchHub hub = new WatchHub(
                 history,

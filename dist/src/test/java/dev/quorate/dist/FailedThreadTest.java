@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class FailedThreadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"work", "shutdown"})
+    @Tag("slow")
     void exitsWithCodeOne(String when, @TempDir Path work) throws IOException, InterruptedException {
         Path output = work.resolve("output");
         Process process = new ProcessBuilder(

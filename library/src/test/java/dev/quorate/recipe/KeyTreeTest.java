@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyTreeTest {
@@ -19,6 +20,7 @@ class KeyTreeTest {
     }
 
     @Test
+    @Tag("slow")
     void agreesWithAMapAndLeavesEarlierTreesUnchanged() {
         Random random = new Random(28);
         Map<Bytes, KeyValue> expected = new TreeMap<>();

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -160,6 +161,7 @@ class LocalViewTest {
     }
 
     @Test
+    @Tag("slow")
     void alwaysEqualsTheStoreAtItsRevision() {
         Random random = new Random(28);
         Map<Bytes, KeyValue> mirror = new TreeMap<>();

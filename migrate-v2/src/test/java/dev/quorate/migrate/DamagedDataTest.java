@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ final class DamagedDataTest {
                 "snapshot:wal/0000000000000000-0000000000000000.wal",
                 "snapshot:snap/0000000000000002-000000000000003e.snap"
             })
+    @Tag("slow")
     void reportsFileAndOffset(String target) throws IOException {
         int colon = target.indexOf(':');
         RecordedMember.unpack(target.substring(0, colon), folder);

@@ -13,6 +13,7 @@ import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ final class MigratedMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void continuesWithTheRevisionOfTheV2Store() throws IOException {
         RecordedMember.unpack("snapshot", folder);
         Migration.of(folder, RecordedMember.CLOCK).run(keys -> {});

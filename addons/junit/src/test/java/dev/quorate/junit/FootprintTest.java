@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class FootprintTest {
     Path work;
 
     @Test
+    @Tag("slow")
     void leavesNothingBehindAfter500ParallelTests() throws IOException, InterruptedException {
         assertThat(Launch.program(Many.class, work, jar -> true).lines())
                 .contains("passed: 500", "threads: []", "open: []");
@@ -36,6 +38,7 @@ class FootprintTest {
     }
 
     @Test
+    @Tag("slow")
     void needsNeitherJunitNorNettyWithoutAnEndpoint() throws IOException, InterruptedException {
         Predicate<String> notJunit =
                 jar -> !Path.of(jar).getFileName().toString().startsWith("junit-");

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class QuorateTestTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsTheEndpointsOfAClusterAcrossRestarts(
             @Members(3) TestCluster cluster, @Endpoint List<URI> all, @Endpoint String text) {
         TestMember member = cluster.members().get(1);
@@ -84,6 +86,7 @@ class QuorateTestTest {
                 @QuorateTest.User(name = "ada", password = "secret", prefix = "out"),
                 @QuorateTest.User(name = "root", password = "top")
             })
+    @Tag("slow")
     void servesTlsAndUsers(@Endpoint URI endpoint, TestCertificate certificate) throws IOException {
         String url = endpoint.toString();
         try (Quorate ada = Quorate.builder(url)

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void isDownWithoutALeaderLongBeforeTheTimeLimit(@TempDir Path folder) throws Exception {
         try (Reserved self = new Reserved();
                 Reserved silent = new Reserved();
@@ -279,6 +281,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void logsInOverTlsWithFilesOrABundle(@TempDir Path folder) throws Exception {
         TestAuthority authority = TestAuthority.create(folder, "authority");
         String trusted = authority.write("authority.crt").toString();

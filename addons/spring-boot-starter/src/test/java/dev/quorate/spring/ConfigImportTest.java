@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -316,6 +317,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("slow")
     void takesTheUrlFromAnInitializer() {
         String url = stored("shop/a", "1");
         application.addInitializers(late -> late.getEnvironment()
@@ -336,6 +338,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("slow")
     void logsInOverTlsAndCatchesUpWhenItMayRead(CapturedOutput output) throws Exception {
         TestAuthority authority = TestAuthority.create(folder, "authority");
         TestCertificate server =

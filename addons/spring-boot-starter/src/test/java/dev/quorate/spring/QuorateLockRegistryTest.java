@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +90,7 @@ class QuorateLockRegistryTest {
     }
 
     @Test
+    @Tag("slow")
     void neverHasTwoOwnersUnderContention() throws Exception {
         AtomicIntegerArray inside = new AtomicIntegerArray(2);
         List<Future<?>> runs = new ArrayList<>();

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class TracerTest {
     }
 
     @Test
+    @Tag("slow")
     void neitherWaitsForACollectorThatHangsNorKeepsMoreThanItsLimit() throws InterruptedException {
         answer = new CompletableFuture<>();
         List<SpanData> spans = spansOf(CallTracer.MILLION, tracer -> {

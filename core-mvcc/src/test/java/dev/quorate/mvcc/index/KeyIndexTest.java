@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,7 @@ class KeyIndexTest {
 
     /** Without skip links, this test would take quadratic time. */
     @Test
+    @Tag("slow")
     void findsEveryVersionOfFrequentlyChangedKey() {
         int versions = 200_000;
         for (int i = 1; i <= versions; i++) {
@@ -126,6 +128,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void usesAtMostEightyBytesForKeyOfFiftyOneBytes(Keys keys) {
         Random random = new Random(1);
         int count = 100_000;

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads published views while the writer continues. A view must never change. */
@@ -85,6 +86,7 @@ class KeyIndexThreadsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyReadSeesOneConsistentState() throws Exception {
         ExecutorService executor = Executors.newFixedThreadPool(3);
         try {

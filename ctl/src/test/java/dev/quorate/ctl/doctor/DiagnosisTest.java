@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Builds the answers of random clusters with known faults, and expects these faults and no others. */
@@ -34,6 +35,7 @@ class DiagnosisTest {
     private final Set<String> expected = new TreeSet<>();
 
     @Test
+    @Tag("slow")
     void reportsExactlyTheFaults() {
         Set<String> seen = new TreeSet<>();
         for (int round = 0; round < 3000; round++) {
@@ -168,6 +170,7 @@ class DiagnosisTest {
     }
 
     @Test
+    @Tag("slow")
     void parsesDamagedAndLargePagesWithoutAFailure() {
         String line = "etcd_server_id{a=\"\\\"\\\\\",server_id=\"ffffffffffffffff\"} 1.5e+3\n";
         assertThat(Samples.parse(line).memberId()).isEqualTo(-1);

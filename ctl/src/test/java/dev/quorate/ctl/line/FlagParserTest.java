@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.mutation.Mutations;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FlagParserTest {
@@ -105,6 +106,7 @@ class FlagParserTest {
     }
 
     @Test
+    @Tag("slow")
     void parsesOrRefusesMutatedLines() {
         new Mutations(UsageException.class, line -> parse(line.split(" ")))
                 .checkMutationsOf("a --prefix=T --limit 0x1_f -pwjson -- --c", "--endpoints a,\"b\" -w=x --limit=-0b1");

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ class WalCrashTest {
     private static final int CRASHES = Integer.getInteger("quorate.crashes", 1000);
 
     @Test
+    @Tag("slow")
     void keepsAcknowledgedWrites() {
         int crashes = 0;
         for (long seed = 1; crashes < CRASHES; seed++) {

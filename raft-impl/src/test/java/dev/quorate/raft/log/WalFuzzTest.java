@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class WalFuzzTest {
     private final List<Long> batchEnds = new ArrayList<>(); // last index of each batch
 
     @Test
+    @Tag("slow")
     void returnsCorrectContentsOrFails() throws IOException {
         long seed = Long.getLong("quorate.fuzz.seed", new Random().nextLong());
         for (int round = 0; round * DAMAGES_OF_ONE_LOG < DAMAGES; round++) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -174,6 +175,7 @@ class MemberInClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsTheCauseOfATimeout() {
         CompletableFuture<?> leaderless = put();
         test.pass(10);
@@ -216,6 +218,7 @@ class MemberInClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsTheLagOfFollowersWhileItLeads() {
         test.connect(2, 3, 4).log.lead(1);
         awaitVersion("3.0.0");

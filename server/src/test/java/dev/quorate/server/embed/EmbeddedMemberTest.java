@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class EmbeddedMemberTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresAllDataAfterARestart(@TempDir Path directory) {
         HashKvResponse before;
         try (EmbeddedMember member = EmbeddedMember.on(directory).start()) {

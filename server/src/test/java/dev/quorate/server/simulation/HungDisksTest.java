@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ final class HungDisksTest {
         "true, 240", // the store
         "true, 50" // the store, for longer than the TTL, but too short for a loss of leadership
     })
+    @Tag("slow")
     void renewedLeasesDoNotExpireWhileTheDiskOfTheLeaderHangs(boolean store, int tenths) {
         for (long seed = 1; seed <= 5; seed++) {
             try (ServerSimulation simulation = new ServerSimulation(seed, 3)) {

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ final class BboltEngineFileTest {
     }
 
     @Test
+    @Tag("slow")
     void copiesRowsThatChangeDuringADefragmentation() throws InterruptedException {
         NumberedBatches batches = new NumberedBatches(3000);
         AtomicBoolean written = new AtomicBoolean();
@@ -170,6 +172,7 @@ final class BboltEngineFileTest {
 
     /** Compares the rows with a map, and verifies the file, after insertions and deletions of all sizes. */
     @Test
+    @Tag("slow")
     void keepsTreesValid() {
         for (int round = 0; round < 20; round++) {
             long seed = new Random().nextLong();

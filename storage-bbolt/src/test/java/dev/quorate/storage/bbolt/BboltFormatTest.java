@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Random;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class BboltFormatTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsRandomContents() throws IOException {
         for (int i = 0; i < 60; i++) {
             long seed = 7_000L + i;
@@ -81,6 +83,7 @@ class BboltFormatTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsValuesOfAboutThePageSize() throws IOException {
         Random random = new Random(11);
         Contents contents = Contents.empty();
@@ -99,6 +102,7 @@ class BboltFormatTest {
      * trees.
      */
     @Test
+    @Tag("slow")
     void keepsHighTrees() throws IOException {
         for (int count = 1; count <= 40; count++) {
             Random random = new Random(count);

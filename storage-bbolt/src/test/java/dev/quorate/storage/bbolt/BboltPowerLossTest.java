@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ final class BboltPowerLossTest {
     private Path temporary;
 
     @Test
+    @Tag("slow")
     void keepsFlushedBatches() throws IOException {
         long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
         for (int store = 0; store * CRASHES_OF_ONE_STORE < CRASHES; store++) {

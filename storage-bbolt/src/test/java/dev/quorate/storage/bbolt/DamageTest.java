@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class DamageTest {
      * yields sorted rows or fails with a SnapshotException, and needs no more memory than the size of the file.
      */
     @Test
+    @Tag("slow")
     void survivesFlippedBits() throws IOException {
         Path file = folder.resolve("snapshot");
         for (int i = 0; i < 40; i++) {

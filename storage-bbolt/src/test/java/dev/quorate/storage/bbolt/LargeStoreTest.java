@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class LargeStoreTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void needsLittleMemory() throws IOException {
         Path file = folder.resolve("snapshot");
         List<Bucket> buckets = List.of(new Bucket("key", 1), new Bucket("meta", 2));

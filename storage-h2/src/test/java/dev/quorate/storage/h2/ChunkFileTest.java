@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class ChunkFileTest {
     }
 
     @Test
+    @Tag("slow")
     void rewritesNoMoreThanItsMemoryAllows() {
         assertThat(rewrittenBytes(64 * MIB)).isGreaterThan(10 * MIB);
         assertThat(rewrittenBytes(6 * MIB)).isLessThan(6 * MIB);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.h2.store.fs.FilePath;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ final class H2CrashTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsFlushedBatches() {
         long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
         for (int store = 0; store * CRASHES_OF_ONE_STORE < CRASHES; store++) {

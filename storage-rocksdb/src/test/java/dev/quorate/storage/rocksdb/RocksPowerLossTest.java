@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ final class RocksPowerLossTest {
     private Path temporary;
 
     @Test
+    @Tag("slow")
     void keepsFlushedBatches() throws IOException, InterruptedException {
         long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
         for (int round = 0; round < LOSSES; round++) {

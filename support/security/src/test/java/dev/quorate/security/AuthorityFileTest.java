@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -198,6 +199,7 @@ class AuthorityFileTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
+    @Tag("slow")
     void handshakesFollowTheLastWholeFile() throws IOException {
         long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
         Random random = new Random(seed);

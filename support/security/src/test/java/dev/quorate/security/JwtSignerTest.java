@@ -21,6 +21,7 @@ import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +211,7 @@ class JwtSignerTest {
     }
 
     @Test
+    @Tag("slow")
     void omitsKeysFromTexts() throws Exception {
         byte[] pem = Files.readAllBytes(TestKeys.create(folder, "RS256").privateKey());
         assertThat(PemKeys.pair(pem)).hasToString("Pair[RSA]");

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decoders throw nothing but {@link MalformedProtoException}, whatever bytes they get. */
@@ -50,6 +51,7 @@ class HostileBytesTest {
     }
 
     @Test
+    @Tag("slow")
     void decodesOrRefusesMutatedMessages() {
         Values values = new Values(new Random(1));
         List<String> valid = new ArrayList<>();

@@ -36,6 +36,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -140,6 +141,7 @@ class MethodsTest {
 
     @ParameterizedTest
     @MethodSource("constants")
+    @Tag("slow")
     void encodesAndDecodesLikeTheGeneratedClasses(Field constant) throws ReflectiveOperationException {
         Method<?, ?> method = methodOf(constant);
         MethodDescriptor declared = Objects.requireNonNull(DECLARED.get(method.name()));

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Pings of all channels in one test, because none of them pings before 10 seconds of silence. */
 @Timeout(180)
+@Tag("slow")
 class KeepAliveTest {
     @Test
     void replacesASilentConnectionAlthoughAllCallsAreShort() throws IOException {

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.slf4j.LoggerFactory;
 
 /** Embedded members, mostly without client ports, one of which starts with an empty or torn data directory. */
 @Timeout(180)
+@Tag("slow")
 class LostDirectoryTest {
     private final Map<String, String> urls = new TreeMap<>(Map.of("a", url(), "b", url(), "c", url()));
     private final List<EmbeddedMember> launched = new ArrayList<>();

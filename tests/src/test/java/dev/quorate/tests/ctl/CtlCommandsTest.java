@@ -22,12 +22,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Output and exit codes of the commands against a new member. Needs neither etcd nor a process. */
 @Timeout(180)
+@Tag("slow")
 class CtlCommandsTest {
     private final EmbeddedMember member = member();
     private final String endpoint = member.clientUrls().get(0);

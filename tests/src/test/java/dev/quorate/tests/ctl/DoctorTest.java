@@ -51,12 +51,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Causes each problem in embedded members. Their disks are real files, whose writes a test can delay. */
 @Timeout(300)
+@Tag("slow")
 class DoctorTest {
     private static final String NO_BACKUPS = ": it reports no scheduled backups\n";
 

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.snakeyaml.engine.v2.api.Load;
@@ -38,6 +39,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * servers without {@code RangeStream}. Strings of the model have one character per byte.
  */
 @Timeout(180)
+@Tag("slow")
 class DuTest {
     private static final List<String> PARTS =
             List.of("/", "/", "/", "a", "a", "b", ".", "0", "\0", "\n", "\"", "\u00ff", "\u00c3\u00a9");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * starts, or the start is refused with the remedy, and the command can be run again.
  */
 @Timeout(300)
+@Tag("slow")
 class InterruptedCommandsTest {
     private final Random random = Members.random(getClass());
 

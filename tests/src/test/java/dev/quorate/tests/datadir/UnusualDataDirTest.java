@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offline commands on unusual directories: other disks and owners, two stores, a missing log, failed restores. */
 @Timeout(300)
+@Tag("slow")
 class UnusualDataDirTest {
     private final Random random = Members.random(getClass());
     private final CommandLines lines = new CommandLines(() -> {});

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a fake {@code java} that records its arguments. */
 @Timeout(120)
+@Tag("slow")
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/launch/quorated");
 

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Counts the bytes that the threads of a member allocate for one request. Each limit is below twice the present count.
  */
 @Timeout(120)
+@Tag("slow")
 class AllocationTest {
     private static final int LARGE_BYTES = 64 << 10;
     private static final Random RANDOM = new Random(1);

@@ -23,12 +23,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the offered API keeps all that a release had. A type is offered if it is public and its mark is not
  * {@code INTERNAL}. {@code -Dapi.record=true} adds new signatures to the list; nothing removes one.
  */
+@Tag("slow")
 class OfferedApiTest {
     private static final Path RELEASED = Path.of("..", "checks", "offered-api.txt");
     private static final Path EXCEPTIONS = RELEASED.resolveSibling("offered-api-exceptions.txt");

@@ -11,12 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs programs that were compiled against earlier releases on the current classes. Their sources lie beside the jars.
  */
+@Tag("slow")
 class ReleasedProgramsTest {
     private static final Path PROGRAMS =
             Path.of("src/test/resources/dev/quorate/tests/rules").toAbsolutePath();

@@ -21,10 +21,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged snapshot files are refused, or restored without a difference. */
+@Tag("slow")
 class DamagedSnapshotTest {
     private static final int KEYS = 60;
     private static final int HASH_LENGTH = 32;

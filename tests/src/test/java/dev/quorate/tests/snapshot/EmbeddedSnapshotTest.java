@@ -16,11 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot is a consistent view at one revision on every engine, even if clients write while it is streamed. */
+@Tag("slow")
 class EmbeddedSnapshotTest {
     /** Rows of bucket {@code meta} that {@code Maintenance.Hash} excludes, because they may differ between members. */
     private static final Set<Bytes> EXCLUDED_META_KEYS =

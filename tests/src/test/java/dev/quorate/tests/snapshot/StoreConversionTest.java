@@ -11,10 +11,12 @@ import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member continues with the same data after its storage engine has changed. */
+@Tag("slow")
 class StoreConversionTest {
     private static final int KEYS = 500;
 

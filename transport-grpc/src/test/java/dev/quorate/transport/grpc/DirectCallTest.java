@@ -39,6 +39,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,7 @@ class DirectCallTest {
     /** Calls of all sizes and of both routes share a connection whose client changes its settings and reads slowly. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
+    @Tag("slow")
     void everyCallGetsItsOwnResponseWithinTheWindowsOfTheClient(int seed) throws Exception {
         member.when("Kv.put", arguments -> {
             PutRequest put = (PutRequest) arguments[0];

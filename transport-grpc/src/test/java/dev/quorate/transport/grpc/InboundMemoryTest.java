@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -128,6 +129,7 @@ class InboundMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     void servesOthersWhileClientsLeaveTheirRequestsUnfinished() throws Exception {
         answer();
         Socket stuck = connect();
@@ -149,6 +151,7 @@ class InboundMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     void doesNotBlameClientsForTheTimeInWhichTheirEventLoopIsBusy() throws Exception {
         CompletableFuture<Long> displacedBytes = new CompletableFuture<>();
         member.when("Kv.put", arguments -> {

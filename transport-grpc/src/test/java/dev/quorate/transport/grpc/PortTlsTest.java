@@ -25,6 +25,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,24 +51,28 @@ class PortTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void jdkResumesNoSession() throws SSLException {
         connectTwice(PortTls.jdk(tls));
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void boringSslResumesNoSession() throws Exception {
         assertThat(OpenSsl.isAvailable()).isTrue();
         connectTwice(PortTls.boringSsl(tls));
     }
 
     @Test
+    @Tag("slow")
     void jdkNamesTheCurrentAuthorities() throws Exception {
         changeAuthorities(PortTls::jdk);
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void boringSslNamesTheCurrentAuthorities() throws Exception {
         changeAuthorities(PortTls::boringSsl);
     }

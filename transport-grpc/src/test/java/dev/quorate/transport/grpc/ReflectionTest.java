@@ -13,11 +13,13 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tools such as grpcurl get the declaration of every RPC from the member. */
 class ReflectionTest {
     @Test
+    @Tag("slow")
     void returnsTheFileThatDeclaresEachRpc() throws IOException {
         try (FakeMember member = new FakeMember()) {
             for (Rpc rpc : RpcTable.ALL) {

@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpVersion;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/2, with its own flow control. */
@@ -33,6 +34,7 @@ class Http2ExchangeTest extends HttpExchangeContract {
     }
 
     @Test
+    @Tag("slow")
     void streamsAsFastAsTheClientReads() {
         HttpClientResponse response = open("/stream");
         runEventLoop();

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +125,7 @@ class LongFramesTest {
     }
 
     @Test
+    @Tag("slow")
     void deliversFramesOfAnyLength() {
         Channel channel = open();
         for (int length : new int[] {90_000, 0, 1, 125, 126, 32_768, 32_769, 32_768 + 126, 65_536, 3_000_001}) {

@@ -40,6 +40,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/1.1 over a local channel that the test reads and writes as the relay of the client port does. */
@@ -299,6 +300,7 @@ class RelayedConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void receivesABodyAsFastAsTheHandlerReads() {
         Channel channel = connect();
         send(channel, "POST /test HTTP/1.1\r\nHost: x\r\nContent-Length: " + PIECES * PIECE_BYTES + "\r\n\r\n");

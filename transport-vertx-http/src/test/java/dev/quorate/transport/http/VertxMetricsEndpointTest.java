@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -58,6 +59,7 @@ class VertxMetricsEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void closesTheLongestIdleConnectionForANewOne() throws IOException {
         List<Socket> idle = new ArrayList<>();
         for (int i = 0; i < MetricsConnections.CONNECTIONS_MAX; i++) {

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract tests for engines that store files. */
@@ -74,6 +75,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
 
     /** Old revisions of keys are rows that were written together and are deleted together. */
     @Test
+    @Tag("slow")
     void compactionReturnsTheSpaceOfDeletedRows() {
         Random random = new Random(1);
         byte[] value = new byte[10_000];
@@ -188,6 +190,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
 
     /** The engine detects a corrupted byte when it opens or reads the file. It never returns wrong data. */
     @Test
+    @Tag("slow")
     void detectsCorruptedBytes() throws IOException {
         BATCHES.write(engine, 1, 200);
         engine.flush();
@@ -278,6 +281,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
     }
 
     @Test
+    @Tag("slow")
     void keepsAPrefixWithAllFlushedBatchesWhenItsProcessIsKilled() throws IOException, InterruptedException {
         engine.close();
         long seed = new Random().nextLong();

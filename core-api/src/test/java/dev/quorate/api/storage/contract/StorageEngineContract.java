@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -431,6 +432,7 @@ public abstract class StorageEngineContract {
     }
 
     @Test
+    @Tag("slow")
     void survivesInterruptedReaders() throws InterruptedException {
         NumberedBatches batches = new NumberedBatches(4000);
         batches.write(engine, 1, 400);

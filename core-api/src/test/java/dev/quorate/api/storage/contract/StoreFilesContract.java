@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ public abstract class StoreFilesContract {
     }
 
     @Test
+    @Tag("slow")
     void refusesAReaderUntilTheWritingProcessIsKilled() throws Exception {
         Process writer = writer().redirectError(ProcessBuilder.Redirect.INHERIT).start();
         long flushed = 0;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ public abstract class StoreSizeContract {
     protected abstract StorageEngineProvider provider();
 
     @Test
+    @Tag("slow")
     void keepsItsSizeUnderSteadyWritesAndCompactions(@TempDir Path directory) {
         StorageEngine engine = provider().open(directory, NumberedBatches.BUCKETS);
         try {

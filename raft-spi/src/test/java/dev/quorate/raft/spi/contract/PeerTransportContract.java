@@ -32,6 +32,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of {@link PeerTransport} and {@link PeerCalls}. Each transport runs it. */
@@ -263,6 +264,7 @@ public abstract class PeerTransportContract {
     }
 
     @Test
+    @Tag("slow")
     void sendsLargeMessages() {
         Member a = member(A);
         Member b = member(B);
@@ -378,6 +380,7 @@ public abstract class PeerTransportContract {
     }
 
     @Test
+    @Tag("slow")
     void limitsTheQueueOfASlowMemberWithoutDelayingOthers() {
         Member a = member(A);
         Member b = member(B);
@@ -534,6 +537,7 @@ public abstract class PeerTransportContract {
     }
 
     @Test
+    @Tag("slow")
     void reportsFailedSnapshots() {
         Member a = member(A);
         Member b = member(B);

@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -250,6 +251,7 @@ public abstract class SnapshotFlowContract {
     }
 
     @Test
+    @Tag("slow")
     void limitsBufferedDataWithoutDelayingMessages() throws InterruptedException {
         ZeroContent state = new ZeroContent();
         one.sendSnapshot(snapshot(), state);

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ public abstract class TlsConnectionContract extends ConnectionContract {
     }
 
     @Test
+    @Tag("slow")
     void requiresTrustedCertificatesOnBothSides() throws IOException {
         String url = freeAddress();
         Peers peers = start(url, certificate);

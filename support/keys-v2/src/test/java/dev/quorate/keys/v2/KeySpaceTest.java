@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -522,6 +523,7 @@ class KeySpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void skipsAnyNumberOfHiddenChanges() {
         long first = keys.set("/w/_hidden", text("")).join().index();
         List<CompletableFuture<?>> puts = new ArrayList<>();

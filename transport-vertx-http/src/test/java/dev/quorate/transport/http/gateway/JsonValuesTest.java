@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class JsonValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void requestsOfTheLargestSizeAreDecodedOrRefused() {
         Mutations requests = new Mutations(JsonException.class, input -> txn(input, 8 << 10));
         String compare = "{\"compare\":[{";

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares status codes and texts of the peer port with those of etcd. */
@@ -139,6 +140,7 @@ class PeerServerTest {
     }
 
     @Test
+    @Tag("slow")
     void respondsToStreamRequestsLikeEtcd() throws Exception {
         assertResponse(request("/raft/stream/other/b2").GET(), 404, "invalid path\n");
         assertResponse(request("/raft/stream/message/xyz").GET(), 404, "invalid from\n");

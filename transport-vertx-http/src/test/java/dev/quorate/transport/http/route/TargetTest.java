@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.LosslessUtf8;
 import dev.quorate.api.mutation.Mutations;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class TargetTest {
 
     @ParameterizedTest
     @CsvSource({"/, a/", "/, /", "/v2/, %2F", "/v2/, a/%2E%2E/", "/v2/, \377", "//, \\", "/?, a&", "http://, a"})
+    @Tag("slow")
     void parsesTheLongestTargetInProportionToItsSize(String start, String unit) {
         assertThat(mutations.checkLargest(1 << 20, start, unit, "a")).isTrue();
     }

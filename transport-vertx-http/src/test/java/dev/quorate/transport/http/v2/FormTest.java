@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class FormTest {
 
     @ParameterizedTest
     @CsvSource({"'', a&, true", "value=, %41, true", "'', =, true", "ttl=, 9, false", "value=, %, false"})
+    @Tag("slow")
     void readsTheLargestBodyInProportionToItsSize(String start, String unit, boolean valid) {
         Mutations mutations = new Mutations(RequestException.class, body -> parse(body, ""));
 
