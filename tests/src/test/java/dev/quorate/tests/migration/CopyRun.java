@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** One run of {@code quoratectl migrate --from}, on a thread of this JVM. */
-final class CopyRun {
+public final class CopyRun {
     static final int KILLED = 137;
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -33,10 +33,10 @@ final class CopyRun {
     }
 
     /** @param callsMax number of calls to the target after which the command is killed */
-    CopyRun(Target target, String from, int callsMax, String... flags) {
+    CopyRun(String endpoint, String from, int callsMax, String... flags) {
         callsLeft = new AtomicInteger(callsMax);
         List<String> line = new ArrayList<>(
-                List.of("migrate", "--endpoints=" + target.url(), "--command-timeout=1m", "--from=" + from));
+                List.of("migrate", "--endpoints=" + endpoint, "--command-timeout=1m", "--from=" + from));
         line.addAll(List.of(flags));
         Console console = new Console(
                 InputStream.nullInputStream(),
@@ -50,7 +50,12 @@ final class CopyRun {
     }
 
     static CopyRun start(Target target, Source source, String... flags) {
-        return new CopyRun(target, source.url(), Integer.MAX_VALUE, flags);
+        return start(target.url(), source.url(), flags);
+    }
+
+    /** Starts a copy to an endpoint from the URL of a v2 source. */
+    public static CopyRun start(String endpoint, String from, String... flags) {
+        return new CopyRun(endpoint, from, Integer.MAX_VALUE, flags);
     }
 
     private static int run(List<String> line, Console console) {
@@ -62,7 +67,7 @@ final class CopyRun {
     }
 
     /** Waits until the command follows changes, and returns false if it has ended instead. */
-    boolean awaitFollowing() {
+    public boolean awaitFollowing() {
         Conditions.await("the first listing", () -> hasEnded() || output().contains("copied all keys"));
         return !hasEnded();
     }
@@ -72,7 +77,7 @@ final class CopyRun {
     }
 
     /** Sends the signal, and returns the exit code. */
-    int stop() {
+    public int stop() {
         var unused = signal.thenAccept(Runnable::run);
         Conditions.await("the end of the command", this::hasEnded);
         return exitCode.join();
@@ -84,7 +89,8 @@ final class CopyRun {
         return stop();
     }
 
-    String output() {
+    /** Returns all that the command has printed. */
+    public String output() {
         return printed.toString(UTF_8);
     }
 

@@ -161,7 +161,7 @@ class LiveMigrationTest {
             failing.set("/app/a", "1");
             failing.cutListings();
             assertThat(refusal(failing)).contains("cannot read from");
-            assertThat(new CopyRun(target, failing.url() + "," + source.url(), Integer.MAX_VALUE).stop())
+            assertThat(new CopyRun(target.url(), failing.url() + "," + source.url(), Integer.MAX_VALUE).stop())
                     .isZero();
         }
         assertEqual();

@@ -22,7 +22,7 @@ import java.util.concurrent.Executors;
  * Serves listings and events like etcd 3.4. Listings omit hidden nodes; a watcher receives the event of a hidden node
  * only from the history. A read without {@code quorum} is stale.
  */
-final class MockSource implements Source, AutoCloseable {
+public final class MockSource implements Source, AutoCloseable {
     private final String cluster;
     private final V2Tree tree = new V2Tree(3);
     private final TreeMap<Long, String> history = new TreeMap<>();
@@ -32,7 +32,8 @@ final class MockSource implements Source, AutoCloseable {
     private boolean lagging;
     private boolean cutsListings;
 
-    MockSource(String cluster) {
+    /** Starts a source on a free port, with a cluster id in hexadecimal. */
+    public MockSource(String cluster) {
         this.cluster = cluster;
         System.setProperty("sun.net.httpserver.nodelay", "true");
         try {

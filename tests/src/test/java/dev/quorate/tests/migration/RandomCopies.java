@@ -167,7 +167,7 @@ final class RandomCopies {
         long revision = target.revision();
         int callsMax = !dry && oneIn(4) ? 3 + random.nextInt(12) : Integer.MAX_VALUE;
         CopyRun run =
-                new CopyRun(target, source.url(), callsMax, "--prefix=" + prefix, "--ttl=" + ttl, "--dry-run=" + dry);
+                new CopyRun(target.url(), source.url(), callsMax, "--prefix=" + prefix, "--ttl=" + ttl, "--dry-run=" + dry);
         boolean following = run.awaitFollowing();
         boolean wrote = target.revision() != revision;
         if (wrote) {
