@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * consider itself the leader although another member was elected meanwhile. So after a pause, this member confirms its
  * leadership with a quorum, until one confirmation has succeeded.
  *
- * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code ensureLeadership}.
+ * <p>Thread-safe. Source: etcd v3.7.5, {@code server/etcdserver/server.go}, {@code ensureLeadership}.
  */
 final class PauseDetector {
     private static final int BEATS_MISSED_MAX = 3;
@@ -58,13 +58,15 @@ final class PauseDetector {
         return clock.monotonicNanos() - lastBeat > gapNanosMax;
     }
 
-    /** Returns whether this member is the leader. Called only on members that consider themselves the leader. */
+    /** Returns whether this member, which was the leader, still is. Without a pause, it assumes so. */
     CompletableFuture<Boolean> confirmLeader() {
         // Read before the pause count, since the beat after a pause increments the count first.
         boolean paused = isPause();
         int seen = pauses;
         if (!paused && pausesConfirmed == seen) {
             return CompletableFuture.completedFuture(true);
+        } else if (!isLeader.getAsBoolean()) {
+            return CompletableFuture.completedFuture(false); // a confirmation could wait for a new leader
         }
         return confirmation.get().handle((done, failure) -> {
             boolean confirmed = failure == null && isLeader.getAsBoolean();

@@ -69,13 +69,24 @@ class PauseDetectorTest {
         detector.beat();
         confirmation = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
         assertThat(detector.confirmLeader()).isCompletedWithValue(false);
-        confirmation = CompletableFuture.completedFuture(null);
+        confirmation = new CompletableFuture<>();
+        CompletableFuture<Boolean> deposed = detector.confirmLeader();
         isLeader = false;
-        assertThat(detector.confirmLeader()).isCompletedWithValue(false);
+        confirmation.complete(null);
+        assertThat(deposed).isCompletedWithValue(false);
         isLeader = true;
         assertThat(detector.confirmLeader()).isCompletedWithValue(true);
         assertThat(detector.confirmLeader()).isCompletedWithValue(true);
         assertThat(confirmations).isEqualTo(3);
+    }
+
+    @Test
+    void formerLeaderDoesNotWaitForAQuorum() {
+        pause();
+        confirmation = new CompletableFuture<>();
+        isLeader = false;
+        assertThat(detector.confirmLeader()).isCompletedWithValue(false);
+        assertThat(confirmations).isZero();
     }
 
     @Test
