@@ -81,7 +81,7 @@ public interface TlsProvider {
      * Creates a self-signed certificate, unless the directory already contains one.
      *
      * @param folder directory for {@code cert.pem} and {@code key.pem}; created if it does not exist
-     * @param hosts host names and IP addresses of the certificate
+     * @param hosts host names and IP addresses of the certificate; an empty one stands for {@code localhost}
      * @param years validity in years, at least 1
      * @param nowMillis start of the validity, in milliseconds since 1970-01-01 UTC
      * @throws IOException if the files cannot be written

@@ -185,7 +185,9 @@ final class TlsSetup {
             return provider()
                     .selfSigned(
                             config.storage().dataDir().resolve("fixtures").resolve(side),
-                            urls.stream().map(TlsSetup::host).distinct().toList(),
+                            urls.stream()
+                                    .map(url -> MemberUrl.parse(url).host())
+                                    .toList(),
                             years,
                             clock.wallMillis());
         } catch (IOException e) {
@@ -211,10 +213,5 @@ final class TlsSetup {
         } catch (IOException e) {
             throw new BootException(FailureText.of(e), e);
         }
-    }
-
-    private static String host(String url) {
-        String host = MemberUrl.parse(url).host();
-        return host.isEmpty() ? "localhost" : host;
     }
 }

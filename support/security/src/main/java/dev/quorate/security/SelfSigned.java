@@ -108,6 +108,8 @@ final class SelfSigned {
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
         GeneralName[] names = hosts.stream()
+                .map(host -> host.isEmpty() ? "localhost" : host)
+                .distinct()
                 .map(host -> new GeneralName(
                         CertificateHosts.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);

@@ -54,6 +54,16 @@ class PemTlsTest {
     }
 
     @Test
+    void namesLocalhostInsteadOfAnEmptyHost() throws Exception {
+        String file = tls.selfSigned(folder, List.of("", "localhost"), 1, NOW).certFile();
+        X509Certificate certificate =
+                PemFiles.certificates("cert.pem", ParsedFiles.read(file)).get(0);
+        assertThat(certificate.getSubjectAlternativeNames())
+                .extracting(name -> String.valueOf(name.get(1)))
+                .containsExactly("localhost");
+    }
+
+    @Test
     void keepsAnExistingCertificate() throws IOException {
         String before = Files.readString(Path.of(made().certFile()));
         assertThat(Files.readString(Path.of(made().certFile()))).isEqualTo(before);
