@@ -358,7 +358,7 @@ class SnapshotTransferTest {
             target.apply(history.from(1), 50);
             Set<Integer> hashes = ConcurrentHashMap.newKeySet();
             Set<Integer> known = new HashSet<>();
-            known.add(source.hashKv().hash());
+            known.addAll(List.of(source.hashKv().hash(), source.hash()));
             List<Future<Integer>> done = new ArrayList<>();
             for (int reader = 0; reader < 2; reader++) {
                 done.add(readers.submit(() -> readTwins(target, stop)));
@@ -366,7 +366,7 @@ class SnapshotTransferTest {
             done.add(readers.submit(() -> {
                 int count = 0;
                 while (!stop.get()) {
-                    hashes.add(target.hashKv().hash());
+                    hashes.addAll(List.of(target.hashKv().hash(), target.hash()));
                     count++;
                 }
                 return count;
@@ -378,7 +378,7 @@ class SnapshotTransferTest {
                 }
                 source.apply(history.from(source.machine.appliedIndex() + 1), 50);
                 source.awaitCompacted();
-                known.add(source.hashKv().hash());
+                known.addAll(List.of(source.hashKv().hash(), source.hash()));
                 target.install(source.sendSnapshotTo(target));
                 CompletableFuture<RangeResponse> linearizable =
                         target.services().kv().range(RangeRequest.of(ALL));
