@@ -259,7 +259,8 @@ class WalkThroughTest {
         quoratectl("user grant-role carol shop");
         quoratectl("auth enable");
 
-        try (Quorate carol = client(members.get(0)).user("carol", "carol-password").open()) {
+        try (Quorate carol =
+                client(members.get(0)).user("carol", "carol-password").open()) {
             carol.put("shop/open", "yes");
             assertThat(carol.get("shop/open")).isPresent();
             assertThatThrownBy(() -> carol.put("bank/open", "yes")).hasMessageContaining("permission denied");
@@ -296,7 +297,8 @@ class WalkThroughTest {
     }
 
     private void awaitLeader(String election, String name) {
-        Conditions.retry("the lead of " + name, () -> alice.leader(election).map(Entry::text), Optional.of(name)::equals);
+        Conditions.retry(
+                "the lead of " + name, () -> alice.leader(election).map(Entry::text), Optional.of(name)::equals);
     }
 
     private List<String> voters() {
@@ -318,6 +320,7 @@ class WalkThroughTest {
                 throw e;
             }
         };
-        return Conditions.retry("the end of " + error, attempt, Optional::isPresent).orElseThrow();
+        return Conditions.retry("the end of " + error, attempt, Optional::isPresent)
+                .orElseThrow();
     }
 }

@@ -166,8 +166,8 @@ final class RandomCopies {
         boolean dry = oneIn(6);
         long revision = target.revision();
         int callsMax = !dry && oneIn(4) ? 3 + random.nextInt(12) : Integer.MAX_VALUE;
-        CopyRun run =
-                new CopyRun(target.url(), source.url(), callsMax, "--prefix=" + prefix, "--ttl=" + ttl, "--dry-run=" + dry);
+        CopyRun run = new CopyRun(
+                target.url(), source.url(), callsMax, "--prefix=" + prefix, "--ttl=" + ttl, "--dry-run=" + dry);
         boolean following = run.awaitFollowing();
         boolean wrote = target.revision() != revision;
         if (wrote) {
