@@ -38,12 +38,12 @@ def run(*argv: str | Path) -> None:
 
 
 def build_tools() -> None:
-    run(TOP / "dev/install-etcd", "3.7.1")
+    run(TOP / "dev/install-etcd", "3.7.5")
     run("go", "build", "-C", TOP / "dev/measure/scale", "-trimpath", "-o", SCALE)
 
 
 def etcd() -> Side:
-    return Side("etcd", "3.7.1", ETCD / "etcd", ETCD)
+    return Side("etcd", "3.7.5", ETCD / "etcd", ETCD)
 
 
 def quorate(dist: Path | None, storage: str) -> Side:

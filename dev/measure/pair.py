@@ -57,7 +57,7 @@ from typing import Any
 Command = tuple[dict[str, str], list[str]]  # environment and words
 Figures = dict[str, Any]  # a report, a run or a result, as --json writes it
 
-ETCD = Path(os.environ.get("ETCD_PEERS") or Path.home() / ".cache/etcd-peers") / "3.7.1/bin"
+ETCD = Path(os.environ.get("ETCD_PEERS") or Path.home() / ".cache/etcd-peers") / "3.7.5/bin"
 START_LIMIT, RUN_LIMIT = 60, 240  # seconds until a server must answer, until a run of the load tool must have ended
 SETTLE = 0.5  # seconds after a run in which CPU time still counts
 FOREIGN_LIMIT = 0.05  # share of the machine that other programs may take

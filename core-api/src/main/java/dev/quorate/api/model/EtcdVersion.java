@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.EXPERIMENTAL)
 public final class EtcdVersion {
     /** Server version in responses. */
-    public static final String SERVER = "3.7.1";
+    public static final String SERVER = "3.7.5";
 
     /** Cluster version when all members have this server version. Also the version of the storage schema. */
     public static final String CLUSTER = "3.7.0";

@@ -278,7 +278,6 @@ public final class EndpointReports {
                         .line("Leader", Long.toUnsignedString(response.leader()))
                         .line("IsLearner", String.valueOf(response.learner()))
                         .line("RaftIndex", Long.toUnsignedString(response.raftIndex()))
-                        .line("RaftTerm", Long.toUnsignedString(response.raftTerm()))
                         .line("RaftAppliedIndex", Long.toUnsignedString(response.raftAppliedIndex()))
                         .line("Errors", "[" + String.join(" ", response.errors()) + "]")
                         .quoted("Endpoint", each.endpoint())

@@ -102,7 +102,7 @@ class MemberInClusterTest {
     @Test
     void answersPeerCallsInTheFormatOfEtcd() {
         assertThat(ask(PeerCallNames.VERSION, ""))
-                .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"not_decided\",\"storage\":\"unknown\"}");
+                .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"not_decided\",\"storage\":\"unknown\"}");
         assertThat(ask(PeerCallNames.MEMBERS, ""))
                 .isEqualTo("[{\"id\":1,\"peerURLs\":[\"http://m1:2380\"],\"name\":\"m1\","
                         + "\"clientURLs\":[\"http://m1:2379\"]},"

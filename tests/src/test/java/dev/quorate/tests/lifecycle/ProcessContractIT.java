@@ -115,7 +115,7 @@ class ProcessContractIT {
     void printsEtcdVersionFirst() throws IOException, InterruptedException {
         for (String word : List.of("--version", "-version", "--version=true")) {
             Program program = Program.run(List.of(OURS, word));
-            assertThat(program.out().lines()).as(word).first().isEqualTo("etcd Version: 3.7.1");
+            assertThat(program.out().lines()).as(word).first().isEqualTo("etcd Version: 3.7.5");
             assertThat(program.out()).contains("\nQuorate Version: ");
             assertThat(program.err()).isEmpty();
             assertThat(program.exitCode()).isZero();

@@ -70,7 +70,7 @@ class PeerProtocolIT {
     private @Nullable Process real;
     private final Peers peers = HTTP.open(
             new PeerSettings(
-                    new PeerIdentity(ourId, clusterId, List.of(ourUrl), "3.7.1", "3.0.0"),
+                    new PeerIdentity(ourId, clusterId, List.of(ourUrl), "3.7.5", "3.0.0"),
                     List.of(ourUrl),
                     null,
                     TimeUnit.SECONDS.toNanos(1),
@@ -85,7 +85,7 @@ class PeerProtocolIT {
                 .handle(
                         PeerCallNames.VERSION,
                         asked -> CompletableFuture.completedFuture(Bytes.utf8(
-                                "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}")));
+                                "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}")));
         peers.transport().addPeer(realId, List.of(realUrl));
         peers.transport().start(follower);
     }

@@ -91,7 +91,7 @@ class VertxHttpEndpointTest {
         assertThat(exchange("GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK\r\n" + CORS + "Content-Type: application/json\r\nDate: D\r\n")
                 .contains("\r\nContent-Length: 62\r\n")
-                .endsWith("\r\n\r\n{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+                .endsWith("\r\n\r\n{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
     }
 
     @Test

@@ -52,7 +52,7 @@ class StatusRoutesTest {
 
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.headers()).isEqualTo(Map.of("Content-Type", "application/json"));
-        assertThat(body(page)).isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+        assertThat(body(page)).isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
     }
 
     @Test
