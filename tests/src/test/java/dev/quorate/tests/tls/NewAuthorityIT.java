@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of "Moving to a new authority" in {@code docs/operators/tls.md}. */
+/** The steps of "CA rotation" in {@code docs/operators/tls.md}. */
 @Timeout(300)
 class NewAuthorityIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
