@@ -19,9 +19,9 @@ class Figure(NamedTuple):
 
 
 THROUGHPUT = Figure("throughput", "throughput", "/s")
-P50, P99 = Figure("p50", "p50", "ms"), Figure("p99", "p99", "ms", noisy=True)
+P50, P99 = Figure("p50", "p50 latency", "ms"), Figure("p99", "p99 latency", "ms", noisy=True)
 CPU, PEAK = Figure("cpu", "CPU per request", "µs"), Figure("rss", "peak memory", "MiB")
-TIME, LONGEST = Figure("time", "time", "ms"), Figure("longest_put", "longest put", "ms", noisy=True)
+TIME, LONGEST = Figure("time", "time", "ms"), Figure("longest_put", "slowest put", "ms", noisy=True)
 ANONYMOUS = Figure("memory", "anonymous memory", "MiB")
 REQUESTS = (THROUGHPUT, P99, CPU, PEAK)
 EVENTS = (Figure("throughput", "events", "/s"), Figure("cpu", "CPU per event", "µs"), PEAK)
@@ -31,39 +31,39 @@ CLIENTS = {1: "1 client", 16: "16 clients", 100: "100 clients", 1000: "1,000 cli
 # The description of each row, with the names of the setup in braces, and its figures.
 ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
     "calm": (
-        "new server, 200 requests/s for {seconds:g} s",
+        "light load: 200 requests/s for {seconds:g} s",
         (
-            Figure("start", "start", "ms", noisy=True),
-            Figure("cpu", "CPU", "s"),
+            Figure("start", "startup time", "ms", noisy=True),
+            Figure("cpu", "CPU time", "s"),
             P50,
             P99,
             Figure("memory", "resident memory", "MiB"),
         ),
     ),
-    "second": ("first second of one member", SECOND),
-    "second3": ("first second of three members with TLS", SECOND),
-    "first": ("first {first:,} puts of 100 clients", REQUESTS),
-    "firstalive": ("first {first:,} keep-alives of 100 clients", REQUESTS),
-    "put1": ("1 client, put", (THROUGHPUT, P50, P99, CPU, PEAK)),
-    **{f"put{n}": (f"{CLIENTS[n]}, put", REQUESTS) for n in (16, 100, 1000)},
-    **{f"put{n}seq": (f"{clients}, put in sequence", REQUESTS) for n, clients in CLIENTS.items()},
-    "putbig": ("16 clients, put of 64 KiB", REQUESTS),
-    "tls": ("100 clients with TLS, put", REQUESTS),
-    "txnput100": ("100 clients, transaction with a put", REQUESTS),
-    "txnmixed100": ("100 clients, transactions that list or put", REQUESTS),
-    **{f"get{n}": (f"{CLIENTS[n]}, get", REQUESTS) for n in (100, 1000)},
-    "sget100": ("100 clients, serializable get", REQUESTS),
-    "three": ("three members, 1,000 clients, get", REQUESTS),
-    "range1000": ("16 clients, list of 1,000 keys", REQUESTS),
-    "keepalive100": ("100 clients, keep-alive", REQUESTS),
-    "watchmax": ("one key, 1,000 watchers", EVENTS),
-    "watchfan": ("one key, 1,000 watchers, 50 puts/s", (P99, *EVENTS)),
+    "second": ("first second after startup", SECOND),
+    "second3": ("first second after startup, three members, TLS", SECOND),
+    "first": ("first {first:,} puts, 100 clients", REQUESTS),
+    "firstalive": ("first {first:,} keep-alives, 100 clients", REQUESTS),
+    "put1": ("puts, 1 client", (THROUGHPUT, P50, P99, CPU, PEAK)),
+    **{f"put{n}": (f"puts, {CLIENTS[n]}", REQUESTS) for n in (16, 100, 1000)},
+    **{f"put{n}seq": (f"puts to sequential keys, {clients}", REQUESTS) for n, clients in CLIENTS.items()},
+    "putbig": ("puts of 64 KiB, 16 clients", REQUESTS),
+    "tls": ("puts over mTLS, 100 clients", REQUESTS),
+    "txnput100": ("transactions with one put, 100 clients", REQUESTS),
+    "txnmixed100": ("mixed transactions, 100 clients", REQUESTS),
+    **{f"get{n}": (f"gets, {CLIENTS[n]}", REQUESTS) for n in (100, 1000)},
+    "sget100": ("serializable gets, 100 clients", REQUESTS),
+    "three": ("gets from three members, 1,000 clients", REQUESTS),
+    "range1000": ("range reads of 1,000 keys, 16 clients", REQUESTS),
+    "keepalive100": ("lease keep-alives, 100 clients", REQUESTS),
+    "watchmax": ("1,000 watchers of one key, unlimited puts", EVENTS),
+    "watchfan": ("1,000 watchers of one key, 50 puts/s", (P99, *EVENTS)),
     "kubernetes": (
-        "the pattern of Kubernetes",
+        "Kubernetes-like load",
         (
             THROUGHPUT,
-            Figure("p99", "p99 of updates", "ms", noisy=True),
-            Figure("list", "p50 of lists", "ms"),
+            Figure("p99", "p99 update latency", "ms", noisy=True),
+            Figure("list", "p50 list latency", "ms"),
             CPU,
             PEAK,
         ),
@@ -73,23 +73,26 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
         (
             Figure("save", "time to save", "ms"),
             Figure("save_memory", "memory to save", "MiB"),
-            Figure("p99", "p99 during a save", "ms", noisy=True),
-            Figure("status", "time for the status", "ms"),
-            Figure("status_memory", "memory for the status", "MiB"),
+            Figure("p99", "p99 latency during a save", "ms", noisy=True),
+            Figure("status", "time to print its status", "ms"),
+            Figure("status_memory", "memory to print its status", "MiB"),
             Figure("restore", "time to restore", "ms"),
             Figure("restore_memory", "memory to restore", "MiB"),
-            Figure("healthy", "start of three restored members", "ms", noisy=True),
+            Figure("healthy", "startup time of three restored members", "ms", noisy=True),
         ),
     ),
-    "load": ("load of all keys", (TIME, Figure("cpu", "CPU", "s"), LONGEST, ANONYMOUS)),
-    "count": ("count of all keys", (TIME,)),
-    "pages": ("100 pages of 500 keys", (TIME,)),
-    "scattered": ("1,000 scattered keys", (Figure("cpu", "CPU", "ms"),)),
-    "compact": ("compaction, a quarter overwritten", (TIME, LONGEST)),
-    "idle": ("then idle for {idle:g} s", (ANONYMOUS, Figure("disk", "size on disk", "MiB"))),
-    "expiry": ("{leases:,} leases expire together", (TIME,)),
-    "killed": ("restart after SIGKILL", (TIME,)),
-    "stopped": ("restart after SIGTERM", (TIME, Figure("exit", "time to exit", "ms", noisy=True))),
+    "load": ("loading all keys", (TIME, Figure("cpu", "CPU time", "s"), LONGEST, ANONYMOUS)),
+    "count": ("counting all keys", (TIME,)),
+    "pages": ("reading 100 pages of 500 keys", (TIME,)),
+    "scattered": ("reading 1,000 scattered keys", (Figure("cpu", "CPU time", "ms"),)),
+    "compact": ("compacting the large store", (TIME, LONGEST)),
+    "idle": ("idle for {idle:g} s after that compaction", (ANONYMOUS, Figure("disk", "size on disk", "MiB"))),
+    "expiry": ("expiring {leases:,} leases at once", (TIME,)),
+    "killed": ("restarting the large store after SIGKILL", (TIME,)),
+    "stopped": (
+        "restarting the large store after SIGTERM",
+        (TIME, Figure("exit", "time to exit", "ms", noisy=True)),
+    ),
 }
 # Quorate divided by etcd. The target of every other figure is to become no worse.
 TARGETS = {
@@ -119,6 +122,7 @@ HEADLINES = (
     "second3.answered",
     "put1000.throughput",
     "get1000.throughput",
+    "three.throughput",
     "range1000.throughput",
     "kubernetes.throughput",
     "compact.time",

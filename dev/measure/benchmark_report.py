@@ -12,12 +12,19 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from benchmark_figures import DEFAULTS, HEADLINES, ROWS, TARGETS, Figure
+from benchmark_rows import GROUPS, LARGE, NEW
 from benchmark_sides import UNKNOWN
 from pair import Figures
 
 BEGIN = "<!-- begin of the part that dev/measure/benchmark writes -->\n"
 END = "<!-- end of the part that dev/measure/benchmark writes -->\n"
 FIGURES = {f"{row}.{figure.key}": figure for row, (_, figures) in ROWS.items() for figure in figures}
+SECTIONS = {
+    "Newly started servers": NEW,
+    "Warm servers": tuple(row for group in GROUPS for row in group.rows),
+    "Snapshots": ("snapshot",),
+    "Large store": LARGE,
+}
 MARGIN, NOISY_MARGIN = 1.15, 1.5  # the factor by which a figure may be worse than that of an earlier commit
 
 
@@ -49,6 +56,13 @@ class Line:
 
     def amounts(self) -> list[str]:
         return [amount(value, self.figure.unit) for value in (self.other, self.quorate)]
+
+    def marked_amounts(self) -> list[str]:
+        """Returns the amounts with the better one in bold."""
+        other, quorate = self.amounts()
+        if self.ratio == 1:
+            return [other, quorate]
+        return [f"**{other}**", quorate] if self.behind else [other, f"**{quorate}**"]
 
     def advantage(self, ratio: float) -> float:
         """Returns how many times better than the other side a ratio is."""
@@ -89,7 +103,8 @@ def conditions(setup: Figures) -> str:
     """Returns the command and the machine."""
     flags = "".join(f" --{name} {setup[name]}" for name, default in DEFAULTS.items() if setup[name] != default)
     flags = " --alone" * setup["alone"] + flags + " --record DIR" * setup["recorded"]
-    return f"`dev/measure/benchmark{flags}` on {setup['hardware']}, with Java {setup['java']} and `{setup['storage']}`."
+    software = f"Java {setup['java']} and the storage engine `{setup['storage']}`"
+    return f"`dev/measure/benchmark{flags}` on {setup['hardware']}, with {software}."
 
 
 def commits(result: Figures, side: str = "quorate") -> str:
@@ -108,7 +123,8 @@ def commits(result: Figures, side: str = "quorate") -> str:
 
 def caption(result: Figures) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    return f"{conditions(result['setup'])}\nCommit {commits(result)}.\n{store}\n\n"
+    versions = f"Quorate is at commit {commits(result)}, and etcd at version {commits(result, 'etcd')}."
+    return f"Measured with {conditions(result['setup'])}\n{versions}\n{store}\n\n"
 
 
 def compare(result: Figures, side: str = "etcd") -> list[Line]:
@@ -120,26 +136,25 @@ def compare(result: Figures, side: str = "etcd") -> list[Line]:
     ]
 
 
-def comparison(result: Figures, targets: bool) -> str:
-    """All figures. A ratio is bold where etcd is ahead."""
-    rows = []
-    for line in compare(result):
-        ratio = f"**{number(line.ratio)}**" if line.behind else number(line.ratio)
-        rows.append([*line.words(), *line.amounts(), ratio] + [line.goal()] * targets)
-    return caption(result) + table(["Row", "Figure", "etcd", "Quorate", "Quorate / etcd"] + ["Target"] * targets, rows)
+def comparison(result: Figures) -> str:
+    """All figures for the terminal, with the row names that the command line takes, and the targets."""
+    rows = [[*line.words(), *line.marked_amounts(), number(line.ratio), line.goal()] for line in compare(result)]
+    return caption(result) + table(["Row", "Metric", "etcd", "Quorate", "Quorate / etcd", "Target"], rows)
 
 
-def ahead(result: Figures) -> str:
-    """Lists each figure in which etcd is ahead. Memory is one item, since it concerns most rows."""
-    lines, items = compare(result), dict[str, list[str]]()
-    behind = [line for line in lines if line.behind]
-    for line in sorted(behind, key=lambda line: line.figure.label == "peak memory"):
-        if line.figure.label == "peak memory":
-            items.setdefault("peak memory", []).append(f"`{line.row}` {number(line.ratio)}")
-        else:
-            items.setdefault(line.words()[0], []).append(f"{line.figure.label} {number(line.ratio)}")
-    count = f"etcd is ahead in {len(behind)} of {len(lines)} figures. The numbers are Quorate divided by etcd.\n\n"
-    return count + "".join(f"- {subject}: {', '.join(ratios)}\n" for subject, ratios in items.items())
+def sections(result: Figures) -> str:
+    """All figures for docs/performance.md, in one table for each kind of server."""
+    lines = compare(result)
+    text = f"{caption(result)}etcd is ahead in {sum(line.behind for line in lines)} of {len(lines)} measurements.\n"
+    for title, names in SECTIONS.items():
+        rows = [
+            [line.workload, line.figure.label, *line.marked_amounts(), number(line.ratio)]
+            for line in lines
+            if line.row in names
+        ]
+        if rows:
+            text += f"\n### {title}\n\n{table(['Workload', 'Metric', 'etcd', 'Quorate', 'Quorate / etcd'], rows)}"
+    return text
 
 
 def worse(result: Figures) -> str:
@@ -152,22 +167,18 @@ def worse(result: Figures) -> str:
     ]
     summary = (
         f"Beside {commits(result, 'earlier')}, {len(rows)} of {len(lines)} figures are worse by a factor above "
-        f"{MARGIN} ({NOISY_MARGIN} for p99, longest puts, starts and exits).\n"
+        f"{MARGIN} ({NOISY_MARGIN} for p99 latencies, slowest puts, startups and exits).\n"
     )
     if lacking := dict.fromkeys(line.row for line in compare(result) if "earlier" not in result["figures"][line.name]):
         summary += f"Not measured beside it: {' '.join(lacking)}\n"
-    return summary + (f"\n{table(['Row', 'Figure', 'Earlier', 'Now', 'Now / earlier'], rows)}" if rows else "")
+    return summary + (f"\n{table(['Row', 'Metric', 'Earlier', 'Now', 'Now / earlier'], rows)}" if rows else "")
 
 
 def headlines(result: Figures) -> str:
-    """The table of the README. The better value is bold."""
-    rows = []
-    for line in sorted(compare(result), key=lambda line: line.behind):
-        if line.name in HEADLINES:
-            etcd, quorate = line.amounts()
-            values = [f"**{etcd}**", quorate] if line.behind else [etcd, f"**{quorate}**"]
-            rows.append([line.workload, line.figure.label, *values])
-    return caption(result) + table(["Workload", "Figure", "etcd", "Quorate"], rows)
+    """The table of the README."""
+    lines = sorted((line for line in compare(result) if line.name in HEADLINES), key=lambda line: line.behind)
+    rows = [[line.workload, line.figure.label, *line.marked_amounts()] for line in lines]
+    return caption(result) + table(["Workload", "Metric", "etcd", "Quorate"], rows)
 
 
 def growth(results: list[Figures]) -> str:
@@ -180,7 +191,7 @@ def growth(results: list[Figures]) -> str:
             rows.append([workload(name, results[0]["setup"]), label, *cells])
     heads = ["{keys:,} keys of {size:,} bytes".format(**result["setup"]) for result in results]
     commands = "".join(f"- {conditions(result['setup'])} Commit {commits(result)}.\n" for result in results)
-    return f"### Quorate alone\n\n{commands}\n{table(['Workload', 'Figure', *heads], rows)}"
+    return f"### Quorate alone\n\n{commands}\n{table(['Workload', 'Metric', *heads], rows)}"
 
 
 def chart(lines: list[Line]) -> str:
@@ -230,12 +241,12 @@ def merge(files: list[Path]) -> list[Figures]:
     return list(merged.values())
 
 
-def with_parts(page: Path, *parts: list[str]) -> str:
-    """Returns the text of a page with new generated parts."""
+def with_part(page: Path, part: list[str]) -> str:
+    """Returns the text of a page with a new generated part."""
     kept = re.split(f"(?s){re.escape(BEGIN)}.*?{re.escape(END)}", page.read_text(encoding="utf-8"))
-    if len(kept) != len(parts) + 1:
-        raise ValueError(f"{page} must have {len(parts)} of the parts from {BEGIN.strip()} to {END.strip()}")
-    return kept[0] + "".join("\n".join([BEGIN, *part, END]) + rest for part, rest in zip(parts, kept[1:], strict=True))
+    if len(kept) != 2:
+        raise ValueError(f"{page} must have one part from {BEGIN.strip()} to {END.strip()}")
+    return kept[0] + "\n".join([BEGIN, *part, END]) + kept[1]
 
 
 def report(files: list[Path], top: Path | None) -> None:
@@ -248,7 +259,7 @@ def report(files: list[Path], top: Path | None) -> None:
     alone = [result for result in results if result["setup"]["alone"]]
     last = [growth(alone)] if alone else []
     changes = [worse(result) for result in results if compare(result, "earlier")]
-    print(*(comparison(result, targets=True) for result in paired), *last, *changes, sep="\n", end="")
+    print(*(comparison(result) for result in paired), *last, *changes, sep="\n", end="")
     if not top:
         return
     if any(sides["quorate"] == UNKNOWN for result in results for sides in result["commits"].values()):
@@ -256,11 +267,11 @@ def report(files: list[Path], top: Path | None) -> None:
     if not paired:
         raise ValueError("the documents need a result beside etcd; add its file to --report")
     page, readme = top / "docs/performance.md", top / "README.md"
-    picture = "![The main ratios of the table below](performance.svg)\n"
+    picture = "![Bar chart of the main ratios in the tables below](performance.svg)\n"
     texts = {
-        page: with_parts(page, [ahead(paired[0])], [picture, comparison(paired[0], targets=False), *last]),
+        page: with_part(page, [picture, sections(paired[0]), *last]),
         page.with_suffix(".svg"): chart(compare(paired[0])),
-        readme: with_parts(readme, [headlines(paired[0]), ahead(paired[0])]),
+        readme: with_part(readme, [headlines(paired[0])]),
     }
     for path, text in texts.items():
         path.write_text(text, encoding="utf-8")
