@@ -2,6 +2,7 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
@@ -10,7 +11,6 @@ import dev.quorate.server.autopilot.History.Fork;
 import dev.quorate.server.autopilot.History.Position;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +111,7 @@ public record Instance(
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
-                case 2 -> stage = Stage.values()[Math.toIntExact(in.varint())];
+                case 2 -> stage = stageOf(in.varint());
                 case 3 -> clusterId = in.varint();
                 case 4 -> members = MemberRecords.decodeList(in.bytes());
                 case 5 -> founder = in.bool();
@@ -123,7 +123,17 @@ public record Instance(
                 default -> in.skip();
             }
         }
+        if (self == null) {
+            throw new MalformedProtoException("the instance has no member record");
+        }
         History history = new History(clusterId, List.copyOf(forks), end, formerId);
-        return new Instance(Objects.requireNonNull(self), stage, history, members, founder, agreedSeeds, forceSeen);
+        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen);
+    }
+
+    private static Stage stageOf(long number) {
+        if (number < 0 || number >= Stage.values().length) {
+            throw new MalformedProtoException("stage " + number + " is unknown");
+        }
+        return Stage.values()[(int) number];
     }
 }

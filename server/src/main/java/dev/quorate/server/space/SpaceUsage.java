@@ -2,6 +2,7 @@
 package dev.quorate.server.space;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 
@@ -135,6 +136,9 @@ record SpaceUsage(
             } else {
                 in.skip();
             }
+        }
+        if (fields[7] < 0 || fields[7] >= Work.values().length) {
+            throw new MalformedProtoException("work " + fields[7] + " is unknown");
         }
         return new SpaceUsage(
                 fields[1],

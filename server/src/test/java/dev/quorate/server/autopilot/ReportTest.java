@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.mutation.Mutations;
+import dev.quorate.server.autopilot.History.Fork;
+import dev.quorate.server.autopilot.History.Position;
+import dev.quorate.server.autopilot.Instance.Stage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Decoding of a report and of the instance in it. Both arrive from the network; an instance is also stored. */
+final class ReportTest {
+    private static final Member SELF = new Member(1, "a", List.of("http://a:2380"), List.of(), true);
+    private static final Member OTHER = new Member(-2, "b", List.of("https://b:1"), List.of("https://b:2"), false);
+    private static final History FORKED =
+            new History(7, List.of(new Fork(6, 10, new Position(2, 12))), new Position(3, 20), 5);
+    private static final Instance EMPTY = new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false);
+    private static final Instance FULL =
+            new Instance(SELF, Stage.REJOINING, FORKED, List.of(SELF, OTHER), true, "a=http://a:2380", true);
+
+    @Test
+    void decodesOrRefusesMutatedInstances() {
+        Mutations mutations = checks(input -> {
+            Instance instance = Instance.decode(Bytes.wrap(Mutations.bytes(input)));
+            assertThat(Instance.decode(instance.encode())).isEqualTo(instance);
+        });
+        mutations.checkMutationsOf(Mutations.input(EMPTY.encode()), Mutations.input(FULL.encode()));
+        assertThat(mutations.checkLargest(100_000, Mutations.input(EMPTY.encode()), "\102\0", "")) // forks
+                .isTrue();
+    }
+
+    @Test
+    void decodesOrRefusesMutatedReports() {
+        Report request = new Report(EMPTY, new Report.Status(false, false, false)).asRequest("a=http://a:2380", "t");
+        Report response = new Report(FULL, new Report.Status(true, true, true)).asResponse(true, "no quorum");
+        checks(input -> {
+                    Report report = Report.decode(Bytes.wrap(Mutations.bytes(input)));
+                    assertThat(Report.decode(report.encode())).isEqualTo(report);
+                })
+                .checkMutationsOf(Mutations.input(request.encode()), Mutations.input(response.encode()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 4, 1L << 32})
+    void refusesAnUnknownStage(long stage) {
+        assertThatThrownBy(
+                        () -> Instance.decode(new ProtoWriter().varint(2, stage).toBytes()))
+                .isInstanceOf(MalformedProtoException.class)
+                .hasMessage("stage " + stage + " is unknown");
+    }
+
+    /** Members are encoded as JSON, whose reader throws the second exception. */
+    private static Mutations checks(Mutations.Parser parser) {
+        return new Mutations(MalformedProtoException.class, parser).or(IllegalArgumentException.class);
+    }
+}
