@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.schema.LeaseRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the lessor with a simple model over random histories. The model searches all leases in each operation. */
@@ -42,14 +44,14 @@ class LessorModelTest {
     private long now;
 
     @Test
+    void matchesModelWithOneSeed() {
+        run(TestSeed.random());
+    }
+
+    @Test
+    @Tag("slow")
     void matchesModelOverRandomHistories() {
-        for (long seed = 1; seed <= 200; seed++) {
-            try {
-                new LessorModelTest().run(new Random(seed));
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError("seed " + seed, failure);
-            }
-        }
+        TestSeed.forEach(200, seed -> new LessorModelTest().run(new Random(seed)));
     }
 
     private void run(Random random) {

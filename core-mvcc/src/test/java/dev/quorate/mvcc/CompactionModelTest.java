@@ -14,6 +14,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
@@ -34,6 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -64,11 +67,17 @@ class CompactionModelTest {
     private record Scheduled(long revision, boolean hashed) {}
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("compaction.seeds", 20));
+        return TestSeed.range(Long.getLong("compaction.seeds", 20));
+    }
+
+    @Test
+    void leavesTheRowsAndHashesOfTheModelWithOneSeed() throws Exception {
+        leavesTheRowsAndHashesOfTheModel(TestSeed.VALUE);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void leavesTheRowsAndHashesOfTheModel(long seed) throws Exception {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(seed % 3 == 0 ? 4 : 40);

@@ -23,6 +23,7 @@ import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.txn.TxnExecutor;
 import java.util.List;
 import java.util.Random;
@@ -35,7 +36,7 @@ class DeferredRecordsTest {
     private static final int SHARE_BYTES = 4 << 20;
     private static final KeyRange ALL = new KeyRange(Bytes.utf8("k"), Bytes.utf8("l"));
 
-    private final Random random = new Random(1);
+    private final Random random = TestSeed.random();
     private final MemoryShare share = new MemoryShare(SHARE_BYTES);
     private final StoreFixture fixture = filled();
 

@@ -15,6 +15,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ class MvccConcurrencyTest {
     }
 
     private long read(long seed) {
-        Random random = new Random(seed);
+        Random random = new Random(TestSeed.VALUE + seed);
         long reads = 0;
         long last = 0;
         Conditions.await("the first round", () -> done.get() || fixture.store.revision() >= KEYS + 2);

@@ -9,6 +9,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.schema.Buckets;
 import java.lang.reflect.Proxy;
@@ -27,7 +28,7 @@ class ReadAheadTest {
     private static final int KEYS = 600;
     private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("k"));
 
-    private final Random random = new Random(1);
+    private final Random random = TestSeed.random();
     private final StoreFixture plain = new StoreFixture();
     private int rowsAhead;
     private int singleReads;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.seed.TestSeed;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ class RecordCacheTest {
 
     @Test
     void staysWithinItsMemoryAndNeverConfusesRevisions() {
-        Random random = new Random(1);
+        Random random = TestSeed.random();
         for (int i = 0; i < 20_000; i++) {
             int main = 1 + random.nextInt(3000);
             cache.offer(main, main % 3, record(main));

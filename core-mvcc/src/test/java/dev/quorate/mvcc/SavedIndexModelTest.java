@@ -9,6 +9,7 @@ import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
@@ -23,6 +24,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -60,11 +63,17 @@ class SavedIndexModelTest {
     private long savedRevision;
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("quorate.index.seeds", 8));
+        return TestSeed.range(Long.getLong("quorate.index.seeds", 8));
+    }
+
+    @Test
+    void equalsTheIndexOfAllRecordsWithOneSeed() throws IOException {
+        equalsTheIndexOfAllRecords(TestSeed.VALUE);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void equalsTheIndexOfAllRecords(long seed) throws IOException {
         random = new Random(seed);
         int caughtUp = 0;

@@ -25,6 +25,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -185,7 +186,7 @@ class CommandsTest {
     void malformedDataCausesOnlyMalformedProtoException() {
         List<Bytes> good = new ArrayList<>();
         commands().forEach(command -> good.add(Commands.encode(HEADER, command)));
-        Random random = new Random(5);
+        Random random = TestSeed.random();
         for (int i = 0; i < 50_000; i++) {
             byte[] bytes = good.get(random.nextInt(good.size())).toArray();
             for (int hits = random.nextInt(3); hits >= 0; hits--) {

@@ -10,6 +10,7 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.Revision;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.Bucket;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -39,7 +40,7 @@ class RecordsTest {
 
     @Test
     void revisionKeysSortLikeRevisions() {
-        Random random = new Random(7);
+        Random random = TestSeed.random();
         for (int i = 0; i < 1000; i++) {
             Revision one = new Revision(random.nextInt(5), random.nextInt(300));
             Revision other = new Revision(random.nextInt(5), random.nextInt(300));
@@ -156,7 +157,7 @@ class RecordsTest {
             Bytes damaged = Bytes.utf8(good.substring(0, cut));
             assertThatIllegalArgumentException().isThrownBy(() -> MemberRecords.decode(damaged));
         }
-        Random random = new Random(11);
+        Random random = TestSeed.random();
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = Bytes.utf8(good).toArray();
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);

@@ -5,18 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the intervals with a list of ranges. */
 class KeyIntervalsTest {
+    static LongStream fiveSeeds() {
+        return TestSeed.range(5);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @MethodSource("fiveSeeds")
     void containsExactlyKeysOfAddedRanges(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
@@ -42,8 +48,12 @@ class KeyIntervalsTest {
         }
     }
 
+    static LongStream threeSeeds() {
+        return TestSeed.range(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("threeSeeds")
     void findsAnyKeyOfSet(long seed) {
         Random random = new Random(seed);
         for (int round = 0; round < 1000; round++) {

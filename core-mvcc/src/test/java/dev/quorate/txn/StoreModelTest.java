@@ -14,6 +14,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.Revision;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.mvcc.Change;
@@ -27,8 +28,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the store with a model over random histories: responses, reads at old revisions, and hashes. */
 class StoreModelTest {
@@ -40,8 +44,18 @@ class StoreModelTest {
     private final List<Change> changes = new ArrayList<>();
     private long previousCompact = -1;
 
+    static LongStream seeds() {
+        return TestSeed.range(25);
+    }
+
+    @Test
+    void matchesModelOverRandomHistoriesWithOneSeed() {
+        matchesModelOverRandomHistories(TestSeed.VALUE);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25})
+    @MethodSource("seeds")
+    @Tag("slow")
     void matchesModelOverRandomHistories(long seed) {
         RandomRequests requests = new RandomRequests(new Random(seed));
         for (int entry = 0; entry < ENTRIES; ) {

@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class FragmentsTest {
     @Test
     void fragmentsAreAsLargeAsPossible() {
-        for (long seed = 1; seed <= 500; seed++) {
+        for (long seed : TestSeed.range(500).toArray()) {
             Random random = new Random(seed);
             List<Bytes> events = new ArrayList<>();
             for (int i = 1 + random.nextInt(20); i > 0; i--) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,32 +23,39 @@ class IntervalTreeTest {
     @Test
     @Tag("slow")
     void findsExactlyRangesThatContainKey() {
-        for (long seed = 1; seed <= 100; seed++) {
-            Random random = new Random(seed);
-            IntervalTree tree = new IntervalTree();
-            Set<KeyRange> ranges = new LinkedHashSet<>();
-            for (int step = 0; step < 400; step++) {
-                KeyRange range = range(random);
-                if (random.nextInt(3) > 0) {
-                    assertThat(tree.groupOf(range).range).isEqualTo(range);
-                    ranges.add(range);
-                } else {
-                    KeyRange removed = ranges.isEmpty() || random.nextInt(4) == 0
-                            ? range
-                            : new ArrayList<>(ranges).get(random.nextInt(ranges.size()));
-                    tree.remove(removed);
-                    ranges.remove(removed);
-                }
-                Bytes key = key(random);
-                List<KeyRange> found = new ArrayList<>();
-                tree.find(key, group -> found.add(group.range));
-                assertThat(new HashSet<>(found))
-                        .as("seed %s step %s", seed, step)
-                        .hasSize(found.size())
-                        .isEqualTo(ranges.stream().filter(r -> r.contains(key)).collect(Collectors.toSet()));
-                assertThat(tree.isEmpty()).isEqualTo(ranges.isEmpty());
-                assertThat(tree.depth()).isLessThanOrEqualTo(depthMax(ranges.size()));
+        TestSeed.forEach(100, IntervalTreeTest::check);
+    }
+
+    @Test
+    void findsExactlyRangesThatContainKeyWithOneSeed() {
+        TestSeed.forEach(1, IntervalTreeTest::check);
+    }
+
+    private static void check(long seed) {
+        Random random = new Random(seed);
+        IntervalTree tree = new IntervalTree();
+        Set<KeyRange> ranges = new LinkedHashSet<>();
+        for (int step = 0; step < 400; step++) {
+            KeyRange range = range(random);
+            if (random.nextInt(3) > 0) {
+                assertThat(tree.groupOf(range).range).isEqualTo(range);
+                ranges.add(range);
+            } else {
+                KeyRange removed = ranges.isEmpty() || random.nextInt(4) == 0
+                        ? range
+                        : new ArrayList<>(ranges).get(random.nextInt(ranges.size()));
+                tree.remove(removed);
+                ranges.remove(removed);
             }
+            Bytes key = key(random);
+            List<KeyRange> found = new ArrayList<>();
+            tree.find(key, group -> found.add(group.range));
+            assertThat(new HashSet<>(found))
+                    .as("seed %s step %s", seed, step)
+                    .hasSize(found.size())
+                    .isEqualTo(ranges.stream().filter(r -> r.contains(key)).collect(Collectors.toSet()));
+            assertThat(tree.isEmpty()).isEqualTo(ranges.isEmpty());
+            assertThat(tree.depth()).isLessThanOrEqualTo(depthMax(ranges.size()));
         }
     }
 

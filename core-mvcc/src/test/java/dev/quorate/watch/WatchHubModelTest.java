@@ -22,6 +22,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.RevisionChanges;
 import dev.quorate.mvcc.StoreFixture;
@@ -32,10 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random sequences of all operations on one thread, and checks every response with {@link WatchModel}. */
@@ -75,38 +80,50 @@ class WatchHubModelTest {
         }
     }
 
+    @Test
+    void everyWatcherReceivesItsEventsWithOneSeed() {
+        run(0, 1, false);
+        run(0, 1, true);
+        TestSeed.forEach(1, WatchHubModelTest::refusalsWithTinyShare);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
+    @Tag("slow")
     void everyWatcherReceivesExactlyItsEvents(int group) {
         run(group * 1000L, 60, false);
     }
 
     @Test
+    @Tag("slow")
     void everyWatcherOfRealStoreReceivesExactlyItsEvents() {
         run(9000, 40, true);
     }
 
     /** The share holds only a few responses, and the previous values of some revisions exceed it. */
     @Test
+    @Tag("slow")
     void everyWatcherReceivesItsEventsOrAnEndWithTinyShare() {
-        long refusals = 0;
-        for (long seed = 1; seed <= 40; seed++) {
-            WatchHubModelTest test = new WatchHubModelTest();
-            test.memory = new MemoryBudget(400_000);
-            test.valueLengthMax = 12_000;
-            try {
-                test.run(new Random(seed));
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError("seed " + seed, failure);
-            }
-            refusals += test.share().refusals();
-        }
-        assertThat(refusals).isPositive();
+        AtomicLong refusals = new AtomicLong();
+        TestSeed.forEach(40, seed -> refusals.addAndGet(refusalsWithTinyShare(seed)));
+        assertThat(refusals).hasPositiveValue();
+    }
+
+    private static long refusalsWithTinyShare(long seed) {
+        WatchHubModelTest test = new WatchHubModelTest();
+        test.memory = new MemoryBudget(400_000);
+        test.valueLengthMax = 12_000;
+        test.run(new Random(seed));
+        return test.share().refusals();
+    }
+
+    static LongStream seeds() {
+        return TestSeed.range(8);
     }
 
     /** No watcher reads history here, so a response with several revisions was joined in the queue. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void slowReadersGetJoinedRevisionsAndFastOnesDoNot(long seed) {
         Random random = new Random(seed);
         batchRevisionsMax = 2 + random.nextInt(30);
@@ -162,16 +179,12 @@ class WatchHubModelTest {
         return memory.share(MemoryBudget.Use.WATCHES);
     }
 
-    private static void run(long firstSeed, int runs, boolean real) {
-        for (long seed = firstSeed; seed < firstSeed + runs; seed++) {
-            try {
-                WatchHubModelTest test = new WatchHubModelTest();
-                test.store = real ? new StoreFixture() : null;
-                test.run(new Random(seed));
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError("seed " + seed, failure);
-            }
-        }
+    private static void run(long seedOffset, int runs, boolean real) {
+        TestSeed.forEach(runs, seed -> {
+            WatchHubModelTest test = new WatchHubModelTest();
+            test.store = real ? new StoreFixture() : null;
+            test.run(new Random(seed + seedOffset));
+        });
     }
 
     private void run(Random random) {

@@ -10,6 +10,7 @@ import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.mvcc.RevisionChanges;
 import java.time.Duration;
@@ -47,13 +48,13 @@ class WatchHubThreadsTest {
                 cause -> failure.compareAndSet(null, cause));
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
-            long seed = i;
+            long seed = TestSeed.VALUE + i;
             Thread client = new Thread(() -> runClient(hub, new Random(seed)), "client-" + i);
             client.setDaemon(true);
             client.start();
             clients.add(client);
         }
-        Random random = new Random(77);
+        Random random = new Random(-TestSeed.VALUE);
         for (int i = 0; i < COMMITS; i++) {
             List<RevisionChanges> changes = new ArrayList<>();
             for (int j = random.nextInt(3); j >= 0; j--) {

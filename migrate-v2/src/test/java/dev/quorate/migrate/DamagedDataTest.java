@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class DamagedDataTest {
     private static final int COUNT = Integer.getInteger("quorate.damages", 100);
-    private static final long SEED = Long.getLong("quorate.seed", System.nanoTime());
+    private static final long SEED = TestSeed.VALUE;
     private static final int SECTOR = 512;
 
     @TempDir

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class MigrationTest {
 
     @ParameterizedTest
     @CsvSource({"single, 2392736027", "snapped, 3238239718"})
+    @Tag("slow")
     void givesTheKeysOfEtcdctlMigrateForMoreData(String name, long hash) throws Exception {
         Path archive = SHARED.resolve(name + ".tar.xz");
         assumeTrue(Files.exists(archive), "missing file " + archive.toAbsolutePath());

@@ -33,6 +33,7 @@ class V2RegistryTest {
     @BeforeEach
     void listen() throws IOException {
         service = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        service.setSoTimeout(60_000);
     }
 
     @AfterEach
@@ -44,6 +45,7 @@ class V2RegistryTest {
         Thread server = new Thread(
                 new FutureTask<>(() -> {
                     try (Socket client = service.accept()) {
+                        client.setSoTimeout(60_000);
                         int first = client.getInputStream().read();
                         client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
                         return first + client.getInputStream().readAllBytes().length; // keeps the connection open

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses new JVMs, where no other test has started a thread or loaded a class. */
@@ -31,6 +33,7 @@ class FootprintTest {
 
     @Test
     @Tag("slow")
+    @EnabledOnOs(OS.LINUX) // lists open files and ports
     void leavesNothingBehindAfter500ParallelTests() throws IOException, InterruptedException {
         assertThat(Launch.program(Many.class, work, jar -> true).lines())
                 .contains("passed: 500", "threads: []", "open: []");

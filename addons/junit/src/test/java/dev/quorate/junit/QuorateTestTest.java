@@ -106,6 +106,7 @@ class QuorateTestTest {
         }
         try (var socket = (javax.net.ssl.SSLSocket)
                 certificate.sslContext().getSocketFactory().createSocket(endpoint.getHost(), endpoint.getPort())) {
+            socket.setSoTimeout(60_000);
             assertThat(socket.getSession().getPeerCertificates())
                     .containsExactly(certificate.trustManager().getAcceptedIssuers());
         }

@@ -18,6 +18,7 @@ import dev.quorate.View;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.seed.TestSeed;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -253,11 +254,10 @@ class TestClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @ValueSource(ints = {3, 5})
     @Tag("slow")
-    void keepsAcknowledgedWritesThroughAnyFaults(long seed) throws InterruptedException {
-        Random random = new Random(seed + Long.getLong("seed", 0));
-        int size = seed == 1 ? 3 : 5;
+    void keepsAcknowledgedWritesThroughAnyFaults(int size) throws InterruptedException {
+        Random random = TestSeed.random();
         try (TestCluster cluster = TestCluster.start(size)) {
             Quorate store = patient(cluster);
             View view = store.view("");

@@ -3,6 +3,7 @@ package dev.quorate.api.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -106,7 +107,7 @@ class RequestMemoryTest {
 
     @Test
     void staysWithinTheShareAndReturnsEverythingAfterRandomUse() {
-        for (int seed = 0; seed < 20; seed++) {
+        for (long seed : TestSeed.range(20).toArray()) {
             Random random = new Random(seed);
             List<Request> requests = new ArrayList<>(List.of(new Request(false)));
             for (int step = 0; step < 3000; step++) {

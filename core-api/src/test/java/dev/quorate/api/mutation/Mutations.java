@@ -3,6 +3,7 @@ package dev.quorate.api.mutation;
 
 import com.sun.management.ThreadMXBean;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ import java.util.function.Consumer;
 /**
  * Checks that a parser throws only its declared exception, and that its work is in proportion to its input.
  *
- * <p>Inputs are strings of the characters 0 to 255. A parser of bytes converts them with {@link #bytes}. The property
- * {@code quorate.seed} repeats a run, and {@code quorate.mutations} sets its length. Not thread-safe.
+ * <p>Inputs are strings of the characters 0 to 255. A parser of bytes converts them with {@link #bytes}.
+ * {@link TestSeed} decides a run, and the property {@code quorate.mutations} sets its length. Not thread-safe.
  */
 public final class Mutations {
     /** Parser under test. It runs on the calling thread. */
@@ -39,8 +40,7 @@ public final class Mutations {
     /** Covers classes that the first input loads. */
     private static final long ALLOCATED_BASE_MAX = 16 << 20;
 
-    private final long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
-    private final Random random = new Random(seed);
+    private final Random random = TestSeed.random();
     private final List<Class<? extends Exception>> declared = new ArrayList<>();
     private final Parser parser;
     private int count = COUNT;
@@ -163,7 +163,7 @@ public final class Mutations {
             if (declared.stream().anyMatch(type -> type.isInstance(e))) {
                 return false;
             }
-            throw new AssertionError("-Dquorate.seed=" + seed + ": " + shown(input), e);
+            throw new AssertionError(TestSeed.option(TestSeed.VALUE) + ": " + shown(input), e);
         }
     }
 

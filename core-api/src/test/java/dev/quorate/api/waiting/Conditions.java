@@ -2,6 +2,8 @@
 package dev.quorate.api.waiting;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
@@ -65,6 +67,15 @@ public final class Conditions {
         if (Thread.currentThread().isInterrupted()) {
             throw new AssertionError("interrupted while waiting");
         }
+    }
+
+    /**
+     * Kills a process that still runs after two minutes. That ends a read of its output, which an interrupt does not.
+     */
+    public static Process killedAfterLimit(Process process) {
+        CompletableFuture.delayedExecutor(LIMIT.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(process.toHandle()::destroyForcibly);
+        return process;
     }
 
     private static boolean isOver(long startNanos, Duration limit) {

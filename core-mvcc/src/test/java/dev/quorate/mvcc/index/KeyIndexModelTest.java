@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.mvcc.index.HistoryModel.Entry;
 import dev.quorate.mvcc.index.HistoryModel.Found;
 import dev.quorate.mvcc.index.VersionIndex.Version;
@@ -17,8 +18,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -100,12 +102,18 @@ class KeyIndexModelTest {
         List<TreeLimits> allLimits = List.of(new TreeLimits(128, 4), new TreeLimits(300, 6), TreeLimits.DEFAULT);
         return Stream.of(Keys.values())
                 .flatMap(keys -> allLimits.stream()
-                        .flatMap(limits -> IntStream.rangeClosed(1, keys == Keys.HUGE ? 1 : 3)
+                        .flatMap(limits -> TestSeed.range(keys == Keys.HUGE ? 1 : 3)
                                 .mapToObj(seed -> new Case(keys, limits, seed))));
+    }
+
+    @Test
+    void matchesModelWithOneSeed() throws IOException {
+        matchesModelOverRandomHistories(new Case(Keys.TINY, new TreeLimits(128, 4), TestSeed.VALUE));
     }
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void matchesModelOverRandomHistories(Case one) throws IOException {
         Random random = new Random(one.seed());
         KeyIndex index = new KeyIndex(one.limits());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.mvcc.index.VersionIndex.Version;
 import dev.quorate.mvcc.index.VersionIndex.View;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ class KeyIndexThreadsTest {
         ExecutorService executor = Executors.newFixedThreadPool(3);
         try {
             List<Future<Long>> readers = new ArrayList<>();
-            for (long seed = 1; seed <= 3; seed++) {
+            for (long seed : TestSeed.range(3).toArray()) {
                 long one = seed;
                 readers.add(executor.submit(() -> read(one)));
             }

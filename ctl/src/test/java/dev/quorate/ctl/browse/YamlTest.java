@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.ctl.io.Output;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +81,7 @@ class YamlTest {
 
     @Test
     void readsWhatItHasWritten() {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         List<Map<String, Bytes>> entries = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {

@@ -54,6 +54,7 @@ class ClientTlsTest {
         authority = TestAuthority.create(folder, "authority");
         trusting = trusting(authority.write("ca.crt"));
         listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        listener.setSoTimeout(TIMEOUT_MILLIS);
     }
 
     @AfterEach

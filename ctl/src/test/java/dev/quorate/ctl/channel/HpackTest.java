@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.seed.TestSeed;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class HpackTest {
     @Test
     void decodesWhatNettyEncodesWithoutATable() throws Http2Exception, IOException {
-        long seed = 11;
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder((name, value) -> false, false, 16, 0);

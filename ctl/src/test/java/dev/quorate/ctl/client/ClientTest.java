@@ -56,6 +56,7 @@ class ClientTest {
     @Test
     void connectsAgainIfTheServerClosesTheConnectionBeforeItsSettings() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(60_000);
             CompletableFuture<Integer> refused =
                     CompletableFuture.supplyAsync(() -> serve(server), task -> new Thread(task).start());
 
@@ -88,6 +89,7 @@ class ClientTest {
                 server.accept().close();
             }
             try (Socket socket = server.accept()) {
+                socket.setSoTimeout(60_000);
                 socket.getOutputStream().write(frame(SETTINGS, 0, 0, new byte[0]));
                 byte[] received = new byte[0];
                 while (!new String(received, StandardCharsets.ISO_8859_1).contains("AuthEnable")) {

@@ -8,6 +8,7 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.seed.TestSeed;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -30,15 +31,25 @@ import org.junit.jupiter.api.Test;
 class DiagnosisTest {
     private static final long NOW = 1_800_000_000;
 
-    private final long seed = Long.getLong("quorate.seed", 1);
+    private final long seed = TestSeed.VALUE;
     private final Random random = new Random(seed);
     private final Set<String> expected = new TreeSet<>();
 
     @Test
     @Tag("slow")
     void reportsExactlyTheFaults() {
+        assertThat(checkRandomClusters(3000)).hasSize(Check.values().length - 2); // all but those of the endpoints
+    }
+
+    @Test
+    void reportsExactlyTheFaultsInAShortRun() {
+        assertThat(checkRandomClusters(100)).isNotEmpty();
+    }
+
+    /** Returns the checks that found a problem. */
+    private Set<String> checkRandomClusters(int rounds) {
         Set<String> seen = new TreeSet<>();
-        for (int round = 0; round < 3000; round++) {
+        for (int round = 0; round < rounds; round++) {
             expected.clear();
             Findings findings = Diagnosis.of(cluster(3 + random.nextInt(3)), List.of(), NOW);
             List<String> found = new ArrayList<>();
@@ -49,7 +60,7 @@ class DiagnosisTest {
                     .containsExactlyInAnyOrderElementsOf(expected);
             found.forEach(problem -> seen.add(problem.substring(0, problem.indexOf(' '))));
         }
-        assertThat(seen).hasSize(Check.values().length - 2); // all but those of the endpoints
+        return seen;
     }
 
     /** Returns 1 for a fault, which puts a figure just beyond its limit, and 0 for a figure at the limit. */

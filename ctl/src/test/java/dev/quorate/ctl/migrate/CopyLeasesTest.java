@@ -46,6 +46,7 @@ class CopyLeasesTest {
     @Test
     void sendsAllRequestsBeforeItWaitsForAResponse() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(60_000);
             CompletableFuture<Void> served = CompletableFuture.runAsync(
                     () -> answerAfterTheLastRequest(server), task -> new Thread(task).start());
             ClientSettings settings = new ClientSettings(
@@ -65,6 +66,7 @@ class CopyLeasesTest {
 
     private static void answerAfterTheLastRequest(ServerSocket server) {
         try (Socket socket = server.accept()) {
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(frame(SETTINGS, 0, 0, new byte[0]));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             in.skipNBytes(PREFACE_BYTES);

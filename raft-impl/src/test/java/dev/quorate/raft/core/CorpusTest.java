@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,6 +37,7 @@ final class CorpusTest {
 
     @ParameterizedTest
     @MethodSource("families")
+    @Tag("slow")
     void producesTheOutputOfEtcd(String family) throws IOException {
         Path folder = REFERENCE.resolve(family);
         assumeTrue(Files.isDirectory(folder), "missing directory " + folder.toAbsolutePath());

@@ -3,7 +3,9 @@ package dev.quorate.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,11 +15,17 @@ final class SimulationTest {
     private static final int EVENTS = 20_000;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 20);
+        return TestSeed.range(20);
+    }
+
+    @Test
+    void keepsTheInvariantsOfRaftWithOneSeed() {
+        keepsTheInvariantsOfRaft(TestSeed.VALUE);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void keepsTheInvariantsOfRaft(long seed) {
         Simulation simulation = new Simulation(seed);
         simulation.run(EVENTS);

@@ -3,6 +3,7 @@ package dev.quorate.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class Crc32cTest {
     @Test
     void continuesFromAnyValue() {
-        Random random = new Random(1);
+        Random random = TestSeed.random();
         for (int round = 0; round < 300; round++) {
             byte[] data = new byte[random.nextInt(5000)];
             random.nextBytes(data);

@@ -4,6 +4,7 @@ package dev.quorate.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
@@ -29,10 +30,15 @@ class WalCrashTest {
     private static final int CRASHES = Integer.getInteger("quorate.crashes", 1000);
 
     @Test
+    void keepsAcknowledgedWritesWithOneSeed() {
+        TestSeed.forEach(1, seed -> run(seed, true));
+    }
+
+    @Test
     @Tag("slow")
     void keepsAcknowledgedWrites() {
         int crashes = 0;
-        for (long seed = 1; crashes < CRASHES; seed++) {
+        for (long seed = TestSeed.VALUE; crashes < CRASHES; seed++) {
             crashes += run(seed, true);
         }
         assertThat(crashes).isGreaterThanOrEqualTo(CRASHES);

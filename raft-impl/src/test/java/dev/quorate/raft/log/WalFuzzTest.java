@@ -4,6 +4,7 @@ package dev.quorate.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
@@ -32,17 +33,15 @@ class WalFuzzTest {
     private final List<Long> batchEnds = new ArrayList<>(); // last index of each batch
 
     @Test
+    void returnsCorrectContentsOrFailsWithOneSeed() {
+        TestSeed.forEach(1, seed -> damageOneLog(new Random(seed)));
+    }
+
+    @Test
     @Tag("slow")
-    void returnsCorrectContentsOrFails() throws IOException {
-        long seed = Long.getLong("quorate.fuzz.seed", new Random().nextLong());
-        for (int round = 0; round * DAMAGES_OF_ONE_LOG < DAMAGES; round++) {
-            Random random = new Random(seed + round);
-            try {
-                damageOneLog(random);
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("-Dquorate.fuzz.seed=" + (seed + round), e);
-            }
-        }
+    void returnsCorrectContentsOrFails() {
+        TestSeed.forEach(
+                (DAMAGES + DAMAGES_OF_ONE_LOG - 1) / DAMAGES_OF_ONE_LOG, seed -> damageOneLog(new Random(seed)));
     }
 
     private void damageOneLog(Random random) throws IOException {

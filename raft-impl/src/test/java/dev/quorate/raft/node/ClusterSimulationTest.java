@@ -3,7 +3,9 @@ package dev.quorate.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,18 +15,19 @@ final class ClusterSimulationTest {
     private static final int EVENTS = 20_000;
     private static final int SEEDS = 10;
 
+    @Test
+    void keepsTheInvariantsWithOneSeed() {
+        assertThat(run(TestSeed.VALUE, Profile.ALL).history().answeredWrites()).isPositive();
+    }
+
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void keepsTheInvariants(Profile profile) {
         int written = 0;
         int read = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            ClusterSimulation simulation = new ClusterSimulation(seed, profile);
-            try {
-                simulation.run(EVENTS);
-            } catch (Violation e) {
-                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile " + profile.label(), e);
-            }
+        for (long seed : TestSeed.range(SEEDS).toArray()) {
+            ClusterSimulation simulation = run(seed, profile);
             written += simulation.history().answeredWrites();
             read += simulation.history().answeredReads();
         }
@@ -36,6 +39,16 @@ final class ClusterSimulationTest {
     void isDeterministic() {
         assertThat(hash(7)).isEqualTo(hash(7));
         assertThat(hash(8)).isNotEqualTo(hash(7));
+    }
+
+    private static ClusterSimulation run(long seed, Profile profile) {
+        ClusterSimulation simulation = new ClusterSimulation(seed, profile);
+        try {
+            simulation.run(EVENTS);
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile " + profile.label(), e);
+        }
+        return simulation;
     }
 
     private static long hash(long seed) {

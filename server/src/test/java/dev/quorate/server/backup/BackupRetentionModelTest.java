@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.config.BackupConfig;
 import java.io.IOException;
@@ -25,12 +26,15 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three clusters share a directory with files of users. Their clocks jump, their members change, and they lose their
@@ -54,12 +58,26 @@ class BackupRetentionModelTest {
     /** A file; {@code cluster} is 0 for one of a user. */
     private record Written(long cluster, long revision, boolean corrupt, String text) {}
 
+    static LongStream seeds() {
+        return TestSeed.range(4);
+    }
+
+    @Test
+    void deletesOnlyOwnBackupsAndKeepsTheBestOneWithOneSeed() throws IOException {
+        run(TestSeed.VALUE, 8);
+    }
+
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
+    @Tag("slow")
     void deletesOnlyOwnBackupsAndKeepsTheBestOne(long seed) throws IOException {
+        run(seed, 30);
+    }
+
+    private void run(long seed, int rounds) throws IOException {
         Random random = new Random(seed);
         List<Cluster> clusters = List.of(new Cluster(1, 1), new Cluster(2, 2), new Cluster(3, 3));
-        for (int round = 0; round < 30; round++) {
+        for (int round = 0; round < rounds; round++) {
             elapsedMillis += INTERVAL.toMillis() + 10_000;
             addFileOfUser(random);
             for (Cluster cluster : clusters) { // those with a right clock want the same name

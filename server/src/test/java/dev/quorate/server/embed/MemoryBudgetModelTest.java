@@ -20,6 +20,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.boot.BootException;
 import java.nio.file.Path;
@@ -31,12 +32,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A member with the smallest budget refuses what has no room, and gets all memory back afterwards. */
 @Timeout(120)
@@ -117,8 +120,18 @@ class MemoryBudgetModelTest {
         };
     }
 
+    static LongStream seeds() {
+        return TestSeed.range(3);
+    }
+
+    @Test
+    void everyShareReturnsToItsBaseWithOneSeed() {
+        everyShareReturnsToItsBase(TestSeed.VALUE);
+    }
+
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
+    @Tag("slow")
     void everyShareReturnsToItsBase(long seed) {
         Random random = new Random(seed);
         try (EmbeddedMember member = onDisk(MemoryBudget.BYTES_MIN)) {
@@ -177,6 +190,7 @@ class MemoryBudgetModelTest {
     }
 
     @Test
+    @Tag("slow")
     void leasesFillTheShare() {
         try (EmbeddedMember member =
                 EmbeddedMember.inMemory().memoryBytes(MemoryBudget.BYTES_MIN).start()) {
@@ -188,6 +202,7 @@ class MemoryBudgetModelTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoreAboveTheShareOpensAndServes() {
         try (EmbeddedMember member = onDisk(8 * MemoryBudget.BYTES_MIN)) {
             for (int i = 0; i < 40; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.Consensus;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class WriteOrderTest {
-    private static final long SEED = 1;
+    private static final long SEED = TestSeed.VALUE;
 
     private final List<Bytes> log = new ArrayList<>();
     private final MemoryShare share = new MemoryShare(1 << 30);

@@ -3,10 +3,12 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of the autopilot. {@code dev/test/simulate --profile autopilot} runs more seeds. */
@@ -14,19 +16,30 @@ final class AutopilotSimulationTest {
     private static final int SEEDS = 10;
     private static final int SEEDS_MAX = 300;
 
+    @Test
+    void findsNoViolationWithOneSeed() {
+        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+    }
+
     /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
     @Test
+    @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
         Set<Kind> missing = EnumSet.allOf(Kind.class);
-        for (long seed = 1; seed <= SEEDS || (seed <= SEEDS_MAX && !missing.isEmpty()); seed++) {
-            try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
-                simulation.run(20_000);
-                missing.removeAll(simulation.occurred());
-            } catch (Violation e) {
-                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile autopilot", e);
-            }
+        for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
+            missing.removeAll(run(TestSeed.VALUE + i));
         }
         assertThat(missing).isEmpty();
+    }
+
+    /** Returns the faults and outcomes that occurred. */
+    private static Set<Kind> run(long seed) {
+        try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
+            simulation.run(20_000);
+            return simulation.occurred();
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile autopilot", e);
+        }
     }
 
     @Test

@@ -3,7 +3,9 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,11 +23,18 @@ final class HungDisksTest {
     })
     @Tag("slow")
     void renewedLeasesDoNotExpireWhileTheDiskOfTheLeaderHangs(boolean store, int tenths) {
-        for (long seed = 1; seed <= 5; seed++) {
-            try (ServerSimulation simulation = new ServerSimulation(seed, 3)) {
-                simulation.hangLeader(store, tenths);
-                assertThat(simulation.hungDisks().checked()).isEqualTo(1);
-            }
+        TestSeed.forEach(5, seed -> hang(seed, store, tenths));
+    }
+
+    @Test
+    void renewedLeasesDoNotExpireWithOneSeed() {
+        TestSeed.forEach(1, seed -> hang(seed, true, 50));
+    }
+
+    private static void hang(long seed, boolean store, int tenths) {
+        try (ServerSimulation simulation = new ServerSimulation(seed, 3)) {
+            simulation.hangLeader(store, tenths);
+            assertThat(simulation.hungDisks().checked()).isEqualTo(1);
         }
     }
 }

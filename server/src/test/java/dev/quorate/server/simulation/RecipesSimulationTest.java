@@ -3,9 +3,11 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of the library's recipes. {@code dev/test/simulate --profile recipes} runs more seeds. */
@@ -13,22 +15,34 @@ final class RecipesSimulationTest {
     private static final int SEEDS = 6;
     private static final int SEEDS_MAX = 60;
 
+    @Test
+    void findsNoViolationWithOneSeed() {
+        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+    }
+
     /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
     @Test
+    @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
         Set<Tally.Kind> missing = EnumSet.allOf(Tally.Kind.class);
-        for (long seed = 1; seed <= SEEDS || (seed <= SEEDS_MAX && !missing.isEmpty()); seed++) {
-            try (ServerSimulation simulation = ServerSimulation.withRecipes(seed)) {
-                simulation.run(20_000);
-                missing.removeAll(simulation.tally().occurred());
-            } catch (Violation e) {
-                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile recipes", e);
-            }
+        for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
+            missing.removeAll(run(TestSeed.VALUE + i));
         }
         assertThat(missing).isEmpty();
     }
 
+    /** Returns the faults and outcomes that occurred. */
+    private static Set<Tally.Kind> run(long seed) {
+        try (ServerSimulation simulation = ServerSimulation.withRecipes(seed)) {
+            simulation.run(20_000);
+            return simulation.tally().occurred();
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile recipes", e);
+        }
+    }
+
     @Test
+    @Tag("slow")
     void isDeterministic() {
         assertThat(summary(7)).isEqualTo(summary(7)).isNotEqualTo(summary(8));
     }

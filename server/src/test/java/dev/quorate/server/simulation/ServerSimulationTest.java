@@ -3,9 +3,10 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
-import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,11 +19,17 @@ final class ServerSimulationTest {
     private static final int EVENTS = 20_000;
 
     static LongStream seeds() {
-        return LongStream.concat(LongStream.rangeClosed(1, 5), LongStream.of(new Random().nextInt(1_000_000)));
+        return TestSeed.range(6);
+    }
+
+    @Test
+    void findsNoViolationWithOneSeed() {
+        findsNoViolation(TestSeed.VALUE);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void findsNoViolation(long seed) {
         try (ServerSimulation simulation = new ServerSimulation(seed)) {
             simulation.run(EVENTS);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.SpaceSimulation.Kind;
 import java.util.EnumSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of space management. {@code dev/test/simulate --profile space} runs more seeds. */
@@ -20,18 +22,29 @@ final class SpaceSimulationTest {
     private static final int SEEDS = 6;
 
     @Test
+    void findsNoViolationWithOneSeed() {
+        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+    }
+
+    @Test
+    @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
         Set<Kind> missing = EnumSet.allOf(Kind.class);
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            SpaceSimulation simulation = new SpaceSimulation(seed);
-            try {
-                simulation.run(20_000);
-            } catch (Violation e) {
-                throw new AssertionError("dev/test/simulate --seed " + seed + " --profile space", e);
-            }
-            missing.removeAll(simulation.occurred());
+        for (int i = 0; i < SEEDS; i++) {
+            missing.removeAll(run(TestSeed.VALUE + i));
         }
         assertThat(missing).isEmpty();
+    }
+
+    /** Returns the faults and outcomes that occurred. */
+    private static Set<Kind> run(long seed) {
+        SpaceSimulation simulation = new SpaceSimulation(seed);
+        try {
+            simulation.run(20_000);
+            return simulation.occurred();
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile space", e);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorate.server.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.space.SpaceDecision.Step;
 import dev.quorate.server.space.SpaceUsage.Work;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class SpaceDecisionTest {
     void keepsItsRulesAndRecoversAfterADeletion() {
         int alarms = 0;
         int defragmentations = 0;
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed : TestSeed.range(100).toArray()) {
             Model model = new Model(seed);
             try {
                 model.run();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
@@ -174,10 +175,12 @@ final class BboltEngineFileTest {
     @Test
     @Tag("slow")
     void keepsTreesValid() {
-        for (int round = 0; round < 20; round++) {
-            long seed = new Random().nextLong();
-            keepsTreeValid(new Random(seed), "seed " + seed);
-        }
+        TestSeed.forEach(20, seed -> keepsTreeValid(new Random(seed), "seed " + seed));
+    }
+
+    @Test
+    void keepsTreeValidWithOneSeed() {
+        keepsTreeValid(TestSeed.random(), "seed " + TestSeed.VALUE);
     }
 
     private void keepsTreeValid(Random random, String seed) {

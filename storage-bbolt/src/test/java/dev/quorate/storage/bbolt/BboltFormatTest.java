@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
@@ -60,12 +61,18 @@ class BboltFormatTest {
 
     @Test
     @Tag("slow")
-    void keepsRandomContents() throws IOException {
-        for (int i = 0; i < 60; i++) {
-            long seed = 7_000L + i;
-            Contents contents = Contents.random(new Random(seed));
-            assertThat(throughFile(contents).rows).as("seed %d", seed).isEqualTo(contents.rows);
-        }
+    void keepsRandomContents() {
+        TestSeed.forEach(60, this::checkRandomContents);
+    }
+
+    @Test
+    void keepsRandomContentsWithOneSeed() {
+        TestSeed.forEach(1, this::checkRandomContents);
+    }
+
+    private void checkRandomContents(long seed) throws IOException {
+        Contents contents = Contents.random(new Random(seed));
+        assertThat(throughFile(contents).rows).isEqualTo(contents.rows);
     }
 
     @Test

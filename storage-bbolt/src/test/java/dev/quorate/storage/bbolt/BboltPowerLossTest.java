@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
@@ -37,14 +38,16 @@ final class BboltPowerLossTest {
     private Path temporary;
 
     @Test
+    void keepsFlushedBatchesWithOneSeed() {
+        TestSeed.forEach(1, seed -> assertThat(loss(seed, true)).isEmpty());
+    }
+
+    @Test
     @Tag("slow")
-    void keepsFlushedBatches() throws IOException {
-        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
-        for (int store = 0; store * CRASHES_OF_ONE_STORE < CRASHES; store++) {
-            assertThat(loss(seed + store, true))
-                    .as("-Dquorate.storage.seed=%d", seed + store)
-                    .isEmpty();
-        }
+    void keepsFlushedBatches() {
+        TestSeed.forEach(
+                (CRASHES + CRASHES_OF_ONE_STORE - 1) / CRASHES_OF_ONE_STORE,
+                seed -> assertThat(loss(seed, true)).isEmpty());
     }
 
     @Test

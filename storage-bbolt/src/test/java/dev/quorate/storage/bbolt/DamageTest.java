@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -167,7 +168,7 @@ class DamageTest {
     void survivesFlippedBits() throws IOException {
         Path file = folder.resolve("snapshot");
         for (int i = 0; i < 40; i++) {
-            long seed = 40_000L + i;
+            long seed = TestSeed.VALUE + i;
             Random random = new Random(seed);
             Contents contents = i % 20 == 0 ? Contents.random(random) : small(random);
             Contents.save(contents.image(), file);

@@ -3,6 +3,7 @@ package dev.quorate.storage.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -43,8 +44,8 @@ final class FreePagesTest {
     /** The model is one bit per page. A request fails only if the model has no run for it. */
     @Test
     void joinsAndSplitsRunsLikeTheModel() {
-        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
-        String repeat = "-Dquorate.storage.seed=" + seed;
+        long seed = TestSeed.VALUE;
+        String repeat = "-Dquorate.seed=" + seed;
         Random random = new Random(seed);
         BitSet model = new BitSet();
         random.ints(300, 2, 300).forEach(model::set);

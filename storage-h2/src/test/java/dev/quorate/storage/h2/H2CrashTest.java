@@ -4,6 +4,7 @@ package dev.quorate.storage.h2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
@@ -37,14 +38,16 @@ final class H2CrashTest {
     }
 
     @Test
+    void keepsFlushedBatchesWithOneSeed() {
+        TestSeed.forEach(1, seed -> assertThat(loss(seed, true)).isEmpty());
+    }
+
+    @Test
     @Tag("slow")
     void keepsFlushedBatches() {
-        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
-        for (int store = 0; store * CRASHES_OF_ONE_STORE < CRASHES; store++) {
-            assertThat(loss(seed + store, true))
-                    .as("-Dquorate.storage.seed=%d", seed + store)
-                    .isEmpty();
-        }
+        TestSeed.forEach(
+                (CRASHES + CRASHES_OF_ONE_STORE - 1) / CRASHES_OF_ONE_STORE,
+                seed -> assertThat(loss(seed, true)).isEmpty());
     }
 
     @Test
@@ -62,7 +65,7 @@ final class H2CrashTest {
      */
     @Test
     void findsTheLastFlushAndKeepsSnapshotsWhileSpaceIsReused() {
-        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         FilePath.register(new CrashDiskPath(new CrashDisk(random), ""));
         long number = 0;
@@ -72,7 +75,7 @@ final class H2CrashTest {
                     long first = number;
                     number = flushAndRecover(engine, number, 10, random, seed);
                     assertThat(batches.check(uncached))
-                            .as("-Dquorate.storage.seed=%d", seed)
+                            .as("-Dquorate.seed=%d", seed)
                             .isEqualTo(first);
                 }
                 number = flushAndRecover(engine, number, 60, random, seed);
@@ -89,7 +92,7 @@ final class H2CrashTest {
             engine.flush();
             try (StorageEngine recovered = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, true)) {
                 assertThat(flush % 20 == 19 ? batches.check(recovered) : recovered.durableMark())
-                        .as("-Dquorate.storage.seed=%d", seed)
+                        .as("-Dquorate.seed=%d", seed)
                         .isEqualTo(number);
             }
         }

@@ -3,8 +3,8 @@ package dev.quorate.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
-import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.contract.NumberedBatches;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -39,19 +39,21 @@ final class RocksPowerLossTest {
     private Path temporary;
 
     @Test
+    void keepsFlushedBatchesWithOneSeed() {
+        TestSeed.forEach(1, this::check);
+    }
+
+    @Test
     @Tag("slow")
-    void keepsFlushedBatches() throws IOException, InterruptedException {
-        long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
-        for (int round = 0; round < LOSSES; round++) {
-            Path folder = Files.createDirectory(temporary.resolve("round" + round));
-            long flushed = lose(folder, new Random(seed + round));
-            try (StorageEngine engine = open(folder.resolve("left"))) {
-                assertThat(new NumberedBatches(3000).check(engine))
-                        .as("-Dquorate.storage.seed=%d", seed + round)
-                        .isGreaterThanOrEqualTo(flushed);
-            } catch (StorageException e) {
-                throw new AssertionError("-Dquorate.storage.seed=" + (seed + round), e);
-            }
+    void keepsFlushedBatches() {
+        TestSeed.forEach(LOSSES, this::check);
+    }
+
+    private void check(long seed) throws IOException, InterruptedException {
+        Path folder = Files.createDirectory(temporary.resolve("seed" + seed));
+        long flushed = lose(folder, new Random(seed));
+        try (StorageEngine engine = open(folder.resolve("left"))) {
+            assertThat(new NumberedBatches(3000).check(engine)).isGreaterThanOrEqualTo(flushed);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
@@ -41,7 +42,7 @@ final class RocksUpkeepTest {
     @TempDir
     private Path directory;
 
-    private final long seed = Long.getLong("quorate.storage.seed", new Random().nextLong());
+    private final long seed = TestSeed.VALUE;
     private final Random random = new Random(seed);
 
     private RocksEngine open() {
@@ -68,7 +69,7 @@ final class RocksUpkeepTest {
                 for (int i = 0; i < 50; i++) {
                     engine.write(randomBatch(lengths, mark + 3), ++mark);
                     assertThat(ByteBuffer.wrap(engine.db().get(MARK_KEY)).getLong(Long.BYTES))
-                            .as("-Dquorate.storage.seed=%d", seed)
+                            .as("-Dquorate.seed=%d", seed)
                             .isEqualTo(
                                     lengths.values().stream().mapToLong(n -> n).sum());
                 }

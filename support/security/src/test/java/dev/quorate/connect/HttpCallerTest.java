@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -92,6 +93,7 @@ class HttpCallerTest {
 
     @Test
     @EnabledOnOs(OS.LINUX) // has more than one loopback address
+    @Tag("slow")
     void triesAllAddressesOfAName() throws IOException {
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), server.getInetAddress()};
         try (HttpCaller resolving = new HttpCaller(null, null, host -> addresses)) {

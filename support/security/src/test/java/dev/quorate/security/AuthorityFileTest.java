@@ -9,6 +9,7 @@ import dev.quorate.api.security.PemFiles;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
@@ -201,7 +202,7 @@ class AuthorityFileTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
     @Tag("slow")
     void handshakesFollowTheLastWholeFile() throws IOException {
-        long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         Path all = Files.writeString(folder.resolve("all.crt"), String.join("", pems));
         List<Tls> others = List.of(load(new PemTls(), 0, all), load(new PemTls(), 1, all), load(new PemTls(), 2, all));

@@ -9,6 +9,7 @@ import dev.quorate.api.security.PemFiles;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
@@ -192,7 +193,7 @@ class CertificateMonitorTest {
     /** A problem is shown exactly while a file is unusable or the member would refuse itself, and is logged once. */
     @Test
     void showsTheProblemsOfRandomFiles() throws IOException {
-        long seed = Long.getLong("quorate.seed", 1);
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         List<TestAuthority> both = List.of(authority, TestAuthority.create(folder, "next"));
         start();

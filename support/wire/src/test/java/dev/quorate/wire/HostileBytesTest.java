@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfChangeV2;
 import dev.quorate.raft.spi.ConfState;
@@ -18,7 +19,6 @@ import dev.quorate.schema.RoleRecord;
 import dev.quorate.schema.UserRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,7 @@ class HostileBytesTest {
     @Test
     @Tag("slow")
     void decodesOrRefusesMutatedMessages() {
-        Values values = new Values(new Random(1));
+        Values values = new Values(TestSeed.random());
         List<String> valid = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             valid.add(Mutations.input(

@@ -9,6 +9,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfChange;
@@ -36,7 +37,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,7 +226,7 @@ class RaftBytesTest {
 
     @Test
     void writesLogRecordsLikeTheGeneratedClasses() throws IOException {
-        Values values = new Values(new Random(1));
+        Values values = new Values(TestSeed.random());
         List<Entry> entries = new ArrayList<>();
         HardState state = new HardState(0x1234567890L, -5, 40);
         SnapshotMark mark = new SnapshotMark(

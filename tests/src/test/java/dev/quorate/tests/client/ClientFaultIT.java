@@ -28,7 +28,6 @@ import dev.quorate.recipe.LeaseKeeper;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
-import dev.quorate.tests.harness.NamespaceNetwork;
 import dev.quorate.tests.harness.Network;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -88,7 +87,7 @@ class ClientFaultIT {
                 awaitProgress("the start");
                 inject(Fault.KILL, cluster, usedMember(client, true));
                 inject(Fault.FREEZE, cluster, usedMember(client, true));
-                if (cluster.network() instanceof NamespaceNetwork) {
+                if (cluster.network().isCuttable()) {
                     inject(Fault.PARTITION, cluster, usedMember(client, true));
                     inject(Fault.PARTITION, cluster, usedMember(client, false));
                 }
@@ -97,6 +96,7 @@ class ClientFaultIT {
                 workers.forEach(worker -> get(worker.task));
                 check(client);
             }
+            cluster.network().skipUnlessCuttable();
         } finally {
             stopped = true;
         }

@@ -4,6 +4,7 @@ package dev.quorate.tests.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.client.ModelCluster.Target;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class RecipesModelIT {
         }
     }
 
-    private final long seed = Long.getLong("quorate.recipes.seed", 1);
+    private final long seed = TestSeed.VALUE;
     private final Logger logger = Logger.getLogger(Quorate.class.getName());
     private final ModelRun.Log log = new ModelRun.Log(new ConcurrentLinkedQueue<>(), new AtomicInteger());
 

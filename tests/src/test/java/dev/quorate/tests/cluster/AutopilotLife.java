@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.cluster.AutopilotCluster.Instance;
 import java.io.IOException;
@@ -23,12 +24,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The life of a cluster with the autopilot, as processes and under writes. {@code -Dquorate.autopilot.seed} selects the
- * order of the first start; with an odd one, servers and embedded instances swap their transports. It takes minutes, so
- * only {@code dev/test/autopilot} runs it.
+ * The life of a cluster with the autopilot, as processes and under writes. {@code -Dquorate.seed} selects the order of
+ * the first start; with an odd one, servers and embedded instances swap their transports. It takes minutes, so only
+ * {@code dev/test/autopilot} runs it.
  */
 class AutopilotLife {
-    private static final long SEED = Long.getLong("quorate.autopilot.seed", 0);
+    private static final long SEED = TestSeed.VALUE;
 
     @TempDir
     Path work;

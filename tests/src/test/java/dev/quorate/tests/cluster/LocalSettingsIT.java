@@ -3,6 +3,7 @@ package dev.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.LoopbackNetwork;
 import dev.quorate.tests.harness.Member;
@@ -48,7 +49,7 @@ class LocalSettingsIT {
 
     /** Returns whether the learner was added. It is never started. */
     private boolean addLearner(Member through, int number) {
-        String url = "--peer-urls=http://" + network.host(number) + ":23800";
+        String url = "--peer-urls=http://" + network.host(number) + ":" + FreePort.next();
         List<Program> tries = new ArrayList<>();
         ClusterProcess.retryUntilSuccess(() -> {
             Program result = through.etcdctl("member", "add", "l" + number, "--learner", url);

@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -31,6 +33,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Runs the pods of the example for Kubernetes as processes. The test takes the place of the kubelet and of DNS: each
  * pod gets a loopback address and a folder as its volume, and each port of the container a free one.
  */
+@EnabledOnOs(OS.LINUX)
 class StatefulSetIT {
     private static final Path MANIFEST = Path.of("../examples/kubernetes/quorate.yaml");
     private static final String NAMESPACE = "shop";

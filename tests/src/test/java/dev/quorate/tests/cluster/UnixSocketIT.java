@@ -49,9 +49,8 @@ class UnixSocketIT {
     @CsvSource({"unix, http", "unixs, grpc"})
     void servesClientsAndMembersOverUnixSockets(String scheme, String transport)
             throws IOException, InterruptedException {
-        List<Path> clients = List.of(
-                TestPrograms.etcdProgramOrSkip("etcdctl"),
-                TestPrograms.quorate().resolveSibling("etcdctl"));
+        List<Path> clients =
+                List.of(TestPrograms.etcdctl(), TestPrograms.quorate().resolveSibling("etcdctl"));
         List<ServerProcess> members = new ArrayList<>();
         try {
             for (int i = 0; i < SIZE; i++) {

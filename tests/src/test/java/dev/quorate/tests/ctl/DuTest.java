@@ -10,6 +10,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.dist.proxy.ProxyCommands;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -44,7 +45,7 @@ class DuTest {
     private static final List<String> PARTS =
             List.of("/", "/", "/", "a", "a", "b", ".", "0", "\0", "\n", "\"", "\u00ff", "\u00c3\u00a9");
 
-    private final long seed = Long.getLong("seed", 1);
+    private final long seed = TestSeed.VALUE;
     private final Random writes = new Random(seed);
     private final EmbeddedMember member =
             EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();
@@ -158,7 +159,7 @@ class DuTest {
                 int depth = random.nextInt(4);
                 int limit = List.of(0, 1, 5, 20).get(random.nextInt(4));
                 String line = ("du -w json --depth " + depth + " --limit " + limit + " " + prefix).strip();
-                String where = "-Dseed=" + seed + ", round " + round + ": " + line;
+                String where = "-Dquorate.seed=" + seed + ", round " + round + ": " + line;
                 String endpoint =
                         round % 2 == 0 ? ctl.endpoint() : proxy.clientUrls().get(0);
                 states.clear();

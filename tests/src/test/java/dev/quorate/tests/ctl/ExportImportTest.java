@@ -13,6 +13,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.dist.proxy.ProxyCommands;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -149,13 +150,13 @@ class ExportImportTest {
 
     @Test
     void copiesOneRevisionUnderAConcurrentWriterOrFails() {
-        long seed = Long.getLong("seed", 1);
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         Writer writer = new Writer(random);
         IntStream.range(0, 2 * KEYS).forEach(i -> writer.step());
         int[] outcomes = new int[2];
         for (int round = 0; round < 12; round++) {
-            String where = "-Dseed=" + seed + ", round " + round;
+            String where = "-Dquorate.seed=" + seed + ", round " + round;
             String format = List.of("", " --format=yaml", " --array").get(round % 3);
             String endpoint = (round % 2 == 0 ? source.clientUrls() : proxy.clientUrls()).get(0);
             writer.states.clear();
@@ -181,7 +182,7 @@ class ExportImportTest {
             }
             outcomes[export.exitCode()]++;
         }
-        assertThat(outcomes).as("-Dseed=%d", seed).doesNotContain(0);
+        assertThat(outcomes).as("-Dquorate.seed=%d", seed).doesNotContain(0);
     }
 
     @Test

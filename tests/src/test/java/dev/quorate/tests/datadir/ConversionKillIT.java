@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -114,7 +115,7 @@ class ConversionKillIT {
 
     @Test
     void keepsTheOldOrTheNewStore() throws IOException, InterruptedException {
-        long seed = Long.getLong("quorate.crash.seed", new Random().nextInt(1 << 30));
+        long seed = TestSeed.VALUE;
         int rounds = Integer.getInteger("quorate.crash.rounds", 6);
         int megabytes = Integer.getInteger("quorate.crash.megabytes", 4);
         Random random = new Random(seed);

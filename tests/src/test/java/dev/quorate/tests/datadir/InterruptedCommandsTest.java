@@ -4,6 +4,7 @@ package dev.quorate.tests.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.offline.SnapshotRestore;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("slow")
 class InterruptedCommandsTest {
-    private final Random random = Members.random(getClass());
+    private final Random random = TestSeed.random();
 
     @TempDir
     Path work;

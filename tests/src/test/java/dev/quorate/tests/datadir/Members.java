@@ -26,13 +26,6 @@ public final class Members {
 
     private Members() {}
 
-    /** Returns a generator, and prints its seed. */
-    public static Random random(Class<?> test) {
-        long seed = Long.getLong("quorate.seed", new Random().nextInt(1 << 30));
-        System.out.printf("%s: repeat with -Dquorate.seed=%d%n", test.getSimpleName(), seed);
-        return new Random(seed);
-    }
-
     /** Starts a member. The directory of the log may be null. */
     public static EmbeddedMember start(Path data, @Nullable Path wal, String engine) {
         return EmbeddedMember.on(data)

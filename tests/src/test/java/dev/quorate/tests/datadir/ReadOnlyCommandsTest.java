@@ -3,6 +3,7 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.CommandLines;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadOnlyCommandsTest {
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000_000_000_000L);
 
-    private final Random random = Members.random(getClass());
+    private final Random random = TestSeed.random();
     private final CommandLines lines = new CommandLines(() -> {});
 
     @TempDir

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("slow")
 class UnusualDataDirTest {
-    private final Random random = Members.random(getClass());
+    private final Random random = TestSeed.random();
     private final CommandLines lines = new CommandLines(() -> {});
 
     @TempDir

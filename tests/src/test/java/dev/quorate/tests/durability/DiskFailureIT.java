@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Writes that fail because of a file size limit, which simulates a full disk. A failed write stops the member with a
  * non-zero exit code, and all acknowledged writes are still there after a restart without the limit.
  */
+@EnabledOnOs(OS.LINUX)
 class DiskFailureIT {
     private static final int MEGABYTE = 1 << 20;
 

@@ -3,8 +3,8 @@ package dev.quorate.tests.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.ClusterProcess;
-import dev.quorate.tests.harness.NamespaceNetwork;
 import dev.quorate.tests.harness.Network;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must hold the same data.
  *
  * <p>Connections are cut only if the machine permits network namespaces; otherwise members are only killed and
- * suspended. For longer runs use {@code dev/test/crash --members 3 --rounds 100}.
+ * suspended, and the test is reported as skipped. For longer runs use {@code dev/test/crash --members 3 --rounds 100}.
  */
 class FaultIT {
     private static final Workload.Pace PACE = new Workload.Pace(9, Duration.ZERO, 4_000, 100);
@@ -38,8 +39,7 @@ class FaultIT {
 
     @Test
     void keepsAcknowledgedWrites() throws IOException, InterruptedException {
-        TestPrograms.etcdProgramOrSkip("etcdctl");
-        long seed = Long.getLong("quorate.crash.seed", new Random().nextInt(1 << 30));
+        long seed = TestSeed.VALUE;
         int rounds = Integer.getInteger("quorate.crash.rounds", 9);
         int members = Integer.getInteger("quorate.crash.members", 3);
         Random random = new Random(seed);
@@ -74,7 +74,10 @@ class FaultIT {
                 checkedResponses,
                 history.revision(),
                 history.compactRevision(),
-                canCut(network));
+                network.isCuttable());
+        if (selectedFaults().anyMatch(Fault::cutsConnections)) {
+            network.skipUnlessCuttable();
+        }
     }
 
     private static void inject(Fault fault, ClusterProcess cluster, Random random)
@@ -85,15 +88,14 @@ class FaultIT {
         }
     }
 
-    private static boolean canCut(Network network) {
-        return network instanceof NamespaceNetwork;
+    private static Stream<Fault> selectedFaults() {
+        String only = System.getProperty("quorate.crash.fault", "");
+        return Stream.of(Fault.values()).filter(fault -> only.isEmpty() || only.equals(fault.name()));
     }
 
     private static List<Fault> faultsFor(Network network) {
-        String only = System.getProperty("quorate.crash.fault", "");
-        return List.of(Fault.values()).stream()
-                .filter(fault -> canCut(network) || !fault.cutsConnections())
-                .filter(fault -> only.isEmpty() || only.equals(fault.name()))
+        return selectedFaults()
+                .filter(fault -> network.isCuttable() || !fault.cutsConnections())
                 .toList();
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.tests.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
@@ -57,8 +58,8 @@ class KillIT {
     @ParameterizedTest
     @MethodSource("storages")
     void keepsAcknowledgedWrites(String storage) throws IOException, InterruptedException {
-        long seed = Long.getLong("quorate.crash.seed", new Random().nextInt(1 << 30));
-        int rounds = Integer.getInteger("quorate.crash.rounds", TestPrograms.isEtcdRequired() ? 10 : 4);
+        long seed = TestSeed.VALUE;
+        int rounds = Integer.getInteger("quorate.crash.rounds", 10);
         Random random = new Random(seed);
         List<String> flags = new ArrayList<>(FLAGS);
         flags.add("--storage=" + storage);

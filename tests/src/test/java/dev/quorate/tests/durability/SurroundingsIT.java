@@ -3,6 +3,7 @@ package dev.quorate.tests.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class SurroundingsIT {
     /** Then a new cluster begins, with the other transport, and with members that were not replaced yet. */
     private static final int CLUSTER_ROUNDS_MAX = 10;
 
-    private final long seed = Long.getLong("quorate.crash.seed", 1);
+    private final long seed = TestSeed.VALUE;
     private final Random draws = new Random(seed);
     private final List<SurroundingFault> faults = new ArrayList<>();
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.harness;
 
+import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class Member {
-    private static final int CLIENT_PORT = 2379;
-    private static final int PEER_PORT = 2380;
+    // The same for all members, so that two clusters on the same addresses get the same ids.
+    private static final int CLIENT_PORT = FreePort.next();
+    private static final int PEER_PORT = FreePort.next();
 
     private final String name;
     private Path program;

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.harness;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.util.List;
 
 /** Network between the members of a cluster. */
 public interface Network extends AutoCloseable {
-    /** Returns a {@link NamespaceNetwork} if this machine permits one, and otherwise the loopback interface. */
+    /**
+     * Returns a {@link NamespaceNetwork} if this machine permits one, and otherwise the loopback interface. A test that
+     * omits its partitions there must end with {@link #skipUnlessCuttable}.
+     */
     static Network cuttableIfPermitted(int members) throws InterruptedException {
         try {
             return new NamespaceNetwork(members);
@@ -24,6 +29,16 @@ public interface Network extends AutoCloseable {
      */
     static Network loopback() {
         return new LoopbackNetwork();
+    }
+
+    /** Returns whether {@link #cut} is supported. */
+    default boolean isCuttable() {
+        return this instanceof NamespaceNetwork;
+    }
+
+    /** Reports the test as skipped if this network cannot be partitioned. */
+    default void skipUnlessCuttable() {
+        assumeTrue(isCuttable(), "partitions need network namespaces, and therefore root");
     }
 
     /**

@@ -33,8 +33,7 @@ public record Program(int exitCode, String out, String err) {
 
     /** Runs real etcdctl. Skips the test without it. */
     public static Program etcdctl(String endpoints, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(
-                List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + endpoints));
+        List<String> command = new ArrayList<>(List.of(TestPrograms.etcdctl().toString(), "--endpoints=" + endpoints));
         command.addAll(List.of(arguments));
         return run(command);
     }

@@ -20,6 +20,13 @@ public final class TestPrograms {
         return programOrSkip("QUORATE_TEST_ETCD", name);
     }
 
+    /** Returns {@code etcdctl} for use as a tool: that of real etcd if it is configured, otherwise Quorate's. */
+    public static Path etcdctl() {
+        boolean real = isEtcdRequired()
+                || !System.getenv().getOrDefault("QUORATE_TEST_ETCD", "").isEmpty();
+        return real ? etcdProgramOrSkip("etcdctl") : quorate().resolveSibling("etcdctl");
+    }
+
     /**
      * Finds a program of real etcd 3.4, the last version with the v2 API, in the folder named by
      * {@code QUORATE_TEST_ETCD_34}. Without the program the test is skipped, or fails if

@@ -52,6 +52,7 @@ class HttpAccessIT {
     /** Returns the response with its headers in alphabetical order, without the date. */
     private static String exchange(int port, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
             String lines = request.replace("|", "\r\n") + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(lines.getBytes(StandardCharsets.US_ASCII));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -155,6 +155,7 @@ class HttpPagesIT {
     private static List<String> exchange(ServerProcess server, String request) throws IOException {
         URI address = URI.create("http://" + server.endpoint());
         try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(request.replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return List.of(

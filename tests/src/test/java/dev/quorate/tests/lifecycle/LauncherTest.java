@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the launcher with a fake {@code java} that records its arguments. */
 @Timeout(120)
 @Tag("slow")
+@EnabledOnOs(OS.LINUX)
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/launch/quorated");
 
@@ -65,7 +68,7 @@ class LauncherTest {
                 .merge("PATH", work.resolve(onPath).resolve("bin").toString(), (path, first) -> first + ":" + path);
         builder.environment().put("LANG", "C");
         builder.environment().put("LC_ALL", "POSIX");
-        Process process = builder.start();
+        Process process = Conditions.killedAfterLimit(builder.start());
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;

@@ -55,6 +55,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -340,6 +342,7 @@ class ProcessContractIT {
         new DefaultHttp2HeadersEncoder().encodeHeaders(1, headers, request);
         try (ServerProcess server = start("--storage=memory");
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            socket.setSoTimeout(60_000);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -434,6 +437,7 @@ class ProcessContractIT {
 
     /** Native libraries cannot be unpacked to a file, just as they cannot be loaded from a folder with noexec. */
     @Test
+    @EnabledOnOs(OS.LINUX)
     void notifiesSystemdWhenReadyWithoutUnpackingALibrary() throws Exception {
         Path noFolder = Files.createFile(work.resolve("no-folder"));
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());

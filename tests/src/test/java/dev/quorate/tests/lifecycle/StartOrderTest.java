@@ -113,6 +113,7 @@ class StartOrderTest {
         for (int start = 0; start < 2; start++) {
             RunningMember member = RunningMember.launch(config("client", url(port)));
             try (Socket client = new Socket()) {
+                client.setSoTimeout(60_000);
                 try (member) {
                     Health health = member.services().health();
                     Conditions.await(

@@ -3,8 +3,8 @@ package dev.quorate.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.contract.FreePort;
-import dev.quorate.tests.datadir.Members;
 import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
@@ -114,7 +114,7 @@ class EtcdMigrationIT {
     @Test
     void aClusterOfEtcdHasTheDataOfTheModel() throws IOException, InterruptedException {
         Path etcd = TestPrograms.oldEtcdProgramOrSkip("etcd");
-        Random random = Members.random(getClass());
+        Random random = TestSeed.random();
         V2History history = V2History.random(
                 random,
                 Stream.of(Kind.values()).filter(kind -> kind != Kind.EXPIRE).toList(),

@@ -3,10 +3,13 @@ package dev.quorate.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,24 +19,35 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveCopyModelTest {
     private static final int STEPS = Integer.getInteger("quorate.steps", 120);
 
-    private final long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
+    private final long seed = TestSeed.VALUE;
 
     @Test
-    void copiesAMock() {
+    void copiesAMockInAShortRun() {
         try (MockSource source = new MockSource("a1")) {
-            check(source, STEPS);
+            assertThat(check(source, 12)).isNotEmpty();
         }
     }
 
     @Test
+    @Tag("slow")
+    void copiesAMock() {
+        try (MockSource source = new MockSource("a1")) {
+            assertThat(check(source, STEPS)).contains("complete");
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void copiesRealEtcd(@TempDir Path work) throws Exception {
         Path etcd = TestPrograms.oldEtcdProgramOrSkip("etcd");
         try (ServerProcess server = ServerProcess.start(etcd, work, List.of("--enable-v2", "--unsafe-no-fsync"))) {
-            check(new EtcdSource("http://" + server.endpoint()), STEPS / 2);
+            assertThat(check(new EtcdSource("http://" + server.endpoint()), STEPS / 2))
+                    .contains("complete");
         }
     }
 
-    private void check(Source source, int steps) {
+    /** Returns the outcomes of the copies. */
+    private Set<String> check(Source source, int steps) {
         try (Target target = new Target();
                 MockSource other = new MockSource("b2")) {
             RandomCopies copies = new RandomCopies(seed, target, List.of(source, other));
@@ -45,7 +59,7 @@ class LiveCopyModelTest {
                 }
             }
             System.out.println("-Dquorate.seed=" + seed + ": " + copies.outcomes);
-            assertThat(copies.outcomes).as("-Dquorate.seed=%d", seed).containsKey("complete");
+            return copies.outcomes.keySet();
         }
     }
 }

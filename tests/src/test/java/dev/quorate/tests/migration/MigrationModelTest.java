@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.migrate.Migration;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.server.boot.BootException;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +53,7 @@ class MigrationModelTest {
         }
     };
 
-    private final Random random = Members.random(getClass());
+    private final Random random = TestSeed.random();
     private final CommandLines lines = new CommandLines(() -> {});
 
     @TempDir
@@ -66,8 +68,18 @@ class MigrationModelTest {
     }
 
     @Test
+    void everyMemberHasTheDataOfOneHistory() throws IOException {
+        check(1);
+    }
+
+    @Test
+    @Tag("slow")
     void everyMemberHasTheDataOfTheModelOrIsUnchanged() throws IOException {
-        for (int i = 0; i < HISTORIES; i++) {
+        check(HISTORIES);
+    }
+
+    private void check(int histories) throws IOException {
+        for (int i = 0; i < histories; i++) {
             V2History start = V2History.random(random, i % 6 == 5 ? ALL.subList(0, 5) : ALL, i % 3 == 1);
             V2History history = i % 6 == 0 ? start.plus(put("late", "1")) : start;
             Options options = Options.of(random);

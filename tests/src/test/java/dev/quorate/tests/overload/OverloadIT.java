@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Short form of {@code dev/test/overload}, which sets the properties for longer runs. */
+@EnabledOnOs(OS.LINUX) // measures the resident memory
 class OverloadIT {
     @TempDir
     Path work;

@@ -24,9 +24,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Overloads a gRPC proxy with {@code -Xmx256m}. */
+@EnabledOnOs(OS.LINUX) // measures the resident memory
 class ProxyOverloadIT {
     private static final String PREFIX = "watched/";
     private static final int VALUE_BYTES = 1_400_000;

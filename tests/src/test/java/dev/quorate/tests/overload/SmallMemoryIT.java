@@ -21,9 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server in a small container, simulated by a control group with a memory limit. */
+@EnabledOnOs(OS.LINUX)
 class SmallMemoryIT {
     private static final long LIMIT_BYTES = 192L << 20;
     private static final int PUTS = 30_000;

@@ -242,8 +242,8 @@ class PeerProtocolIT {
             List<String> command = new ArrayList<>(
                     List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + realClientUrl));
             command.addAll(List.of(arguments));
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process process = Conditions.killedAfterLimit(
+                    new ProcessBuilder(command).redirectErrorStream(true).start());
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor();
             return output;

@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -32,7 +33,7 @@ class DamagedSnapshotTest {
     private static final int HASH_LENGTH = 32;
     private static final int PAGE = 4096;
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeed.VALUE;
     private final Random random = new Random(seed);
 
     @TempDir

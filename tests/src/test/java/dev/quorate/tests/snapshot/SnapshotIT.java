@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -33,8 +34,8 @@ class SnapshotIT {
         command.add(TestPrograms.etcdProgramOrSkip(program).toString());
         command.addAll(List.of(arguments));
         Path errors = Files.createTempFile("etcd", ".err");
-        Process process =
-                new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        Process process = Conditions.killedAfterLimit(
+                new ProcessBuilder(command).redirectError(errors.toFile()).start());
         String output = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
         boolean ended = process.waitFor(60, TimeUnit.SECONDS);
         String errorOutput = Files.readString(errors);

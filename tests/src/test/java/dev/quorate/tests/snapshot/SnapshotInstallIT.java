@@ -8,6 +8,7 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;
@@ -45,7 +46,8 @@ class SnapshotInstallIT {
         List<String> command =
                 new ArrayList<>(List.of(TestPrograms.etcdProgramOrSkip(program).toString()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = Conditions.killedAfterLimit(
+                new ProcessBuilder(command).redirectErrorStream(true).start());
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).as("%s: %s", command, output).isZero();

@@ -23,11 +23,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Runs the command and the probes of the pod that kubeadm creates for etcd. */
+@EnabledOnOs(OS.LINUX)
 class KubeadmManifestIT {
     private static final String NODE = "127.0.0.2";
     private static final int TIMEOUT_MILLIS = 15_000;

@@ -30,7 +30,7 @@ class TlsIT {
 
     @BeforeEach
     void findPrograms() throws IOException {
-        etcdctl = TestPrograms.etcdProgramOrSkip("etcdctl");
+        etcdctl = TestPrograms.etcdctl();
         port = FreePort.next();
     }
 

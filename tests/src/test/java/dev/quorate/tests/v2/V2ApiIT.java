@@ -3,6 +3,7 @@ package dev.quorate.tests.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,7 @@ class V2ApiIT {
         assertThat(differences(lines)).isEmpty();
         assertThat(lines).hasSizeGreaterThan(230);
         assertThat(differences(unescapedCharacters())).isEmpty();
-        long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
+        long seed = TestSeed.VALUE;
         assertThat(differences(new RandomRequests(seed).next(RANDOM_REQUESTS)))
                 .as("-Dquorate.seed=%d", seed)
                 .isEmpty();

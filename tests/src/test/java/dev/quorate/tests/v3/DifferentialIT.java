@@ -3,6 +3,7 @@ package dev.quorate.tests.v3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.File;
 import java.io.IOException;
@@ -53,8 +54,7 @@ class DifferentialIT {
     private static final long MEMORY_BYTES_MIN = 4L << 30;
 
     static LongStream seeds() {
-        String[] ends = System.getProperty("quorate.diff.seeds", "1").split("-");
-        return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
+        return TestSeed.range(Integer.getInteger("quorate.diff.runs", 1));
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.transport.grpc.FakeMember.Route;
@@ -202,7 +203,7 @@ class DirectCallTest {
                             new PutResponse(HEADER, new KeyValue(put.key(), 1, 1, 1, Bytes.wrap(new byte[size]), 0)));
             return size % 2 == 0 ? answer : answer.whenCompleteAsync((response, failure) -> {});
         });
-        Random random = new Random(seed);
+        Random random = new Random(TestSeed.VALUE + seed);
         StrictClient strict = new StrictClient();
         for (int stream = 1; stream < 1200; stream += 2) {
             int[] sizes = {100, 100, 2000, 2000, 17_000, 100_000};

@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,9 +22,17 @@ import org.junit.jupiter.api.condition.OS;
 
 class TcpGatewayTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private static ServerSocket listen() throws IOException {
-        return new ServerSocket(0, 10, LOOPBACK);
+        ServerSocket server = new ServerSocket(0, 10, LOOPBACK);
+        server.setSoTimeout(TIMEOUT_MILLIS);
+        return server;
+    }
+
+    private static Socket withTimeout(Socket socket) throws IOException {
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        return socket;
     }
 
     private static ServiceEndpoint endpoint(int port) {
@@ -41,8 +50,8 @@ class TcpGatewayTest {
                         List.of(endpoint(FreePort.next()), endpoint(member.getLocalPort())),
                         Duration.ofMinutes(1),
                         new Random(1));
-                Socket client = new Socket(address.getAddress(), address.getPort());
-                Socket accepted = member.accept()) {
+                Socket client = withTimeout(new Socket(address.getAddress(), address.getPort()));
+                Socket accepted = withTimeout(member.accept())) {
             assertThat(gateway).isNotNull();
             Thread sender = new Thread(
                     () -> {
@@ -64,6 +73,7 @@ class TcpGatewayTest {
     @Test
     @Timeout(60)
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void triesAllAddressesOfANameAndEnablesKeepAlive() throws IOException {
         InetSocketAddress address = new InetSocketAddress(LOOPBACK, FreePort.next());
         InetAddress[] addresses = {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), LOOPBACK};
@@ -74,9 +84,8 @@ class TcpGatewayTest {
                         Duration.ofMinutes(1),
                         new Random(1),
                         new Dialer(host -> addresses, Duration.ofSeconds(30)));
-                Socket client = new Socket(address.getAddress(), address.getPort())) {
+                Socket client = withTimeout(new Socket(address.getAddress(), address.getPort()))) {
             assertThat(gateway).isNotNull();
-            member.setSoTimeout(20_000);
             try (Socket accepted = member.accept()) {
                 accepted.getOutputStream().write(7);
 
@@ -92,7 +101,7 @@ class TcpGatewayTest {
         InetSocketAddress address = new InetSocketAddress(LOOPBACK, FreePort.next());
         try (TcpGateway gateway = TcpGateway.start(
                         address, List.of(endpoint(FreePort.next())), Duration.ofMinutes(1), new Random(1));
-                Socket client = new Socket(address.getAddress(), address.getPort())) {
+                Socket client = withTimeout(new Socket(address.getAddress(), address.getPort()))) {
             assertThat(gateway).isNotNull();
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }

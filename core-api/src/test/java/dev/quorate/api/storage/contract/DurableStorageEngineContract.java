@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.waiting.Conditions;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -196,7 +198,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         engine.flush();
         BATCHES.write(engine, 201, 300);
         engine.close();
-        long seed = new Random().nextLong();
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         List<Path> files = vitalFiles();
         Map<Path, byte[]> whole = bytesOfFiles();
@@ -284,7 +286,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
     @Tag("slow")
     void keepsAPrefixWithAllFlushedBatchesWhenItsProcessIsKilled() throws IOException, InterruptedException {
         engine.close();
-        long seed = new Random().nextLong();
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         for (int kill = Integer.getInteger(KILLS, 4); kill > 0; kill--) {
             Process child = new ProcessBuilder(
@@ -301,7 +303,8 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             long flushed = -1;
-            try (DataInputStream marks = new DataInputStream(child.getInputStream())) {
+            try (DataInputStream marks =
+                    new DataInputStream(Conditions.killedAfterLimit(child).getInputStream())) {
                 int reports = 1 + random.nextInt(20);
                 for (int i = 0; i < reports; i++) {
                     flushed = marks.readLong();

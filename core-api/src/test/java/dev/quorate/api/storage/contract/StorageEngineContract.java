@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
@@ -362,7 +363,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void behavesLikeAMapForRandomOperations() {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.VALUE;
         Random random = new Random(seed);
         Map<Bytes, Bytes> model = new TreeMap<>();
         for (int mark = 1; mark <= 300; mark++) {

@@ -11,6 +11,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.api.waiting.Conditions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +120,8 @@ public abstract class StoreFilesContract {
     void refusesAReaderUntilTheWritingProcessIsKilled() throws Exception {
         Process writer = writer().redirectError(ProcessBuilder.Redirect.INHERIT).start();
         long flushed = 0;
-        try (DataInputStream marks = new DataInputStream(writer.getInputStream())) {
+        try (DataInputStream marks =
+                new DataInputStream(Conditions.killedAfterLimit(writer).getInputStream())) {
             for (int i = 0; i < 3; i++) {
                 flushed = marks.readLong();
             }
@@ -156,7 +158,7 @@ public abstract class StoreFilesContract {
             assertInUse(this::open);
             assertInUse(this::openReadOnly);
             engine.checkpoint(temporary.resolve("copy"));
-            Process writer = writer().start();
+            Process writer = Conditions.killedAfterLimit(writer().start());
             try {
                 assertThat(writer.getInputStream().read())
                         .as("output of a second writer")

@@ -4,6 +4,7 @@ package dev.quorate.api.storage.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageReader;
@@ -28,9 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 public abstract class StoreSizeContract {
-    /** System property: seed of the rows. */
-    public static final String SEED = "quorate.storage.seed";
-
     private static final int ROUNDS = 160;
     private static final int ROWS_PER_ROUND = 300;
     private static final int ROUNDS_KEPT = 5;
@@ -38,7 +36,7 @@ public abstract class StoreSizeContract {
     /** Half of all written bytes. An engine that merges its files in the background may be 36 rounds behind. */
     private static final long SIZE_MAX = 24 << 20;
 
-    private final long seed = Long.getLong(SEED, new Random().nextLong());
+    private final long seed = TestSeed.VALUE;
     private final Random random = new Random(seed);
     private final Map<Bytes, Bytes> model = new TreeMap<>();
     private final Deque<List<Bytes>> superseded = new ArrayDeque<>();
@@ -66,12 +64,12 @@ public abstract class StoreSizeContract {
                 long live = model.entrySet().stream()
                         .mapToLong(row -> row.getKey().length() + row.getValue().length())
                         .sum();
-                String where = "-D" + SEED + "=" + seed + ", round " + round + ", " + live + " live bytes";
+                String where = TestSeed.option(seed) + ", round " + round + ", " + live + " live bytes";
                 assertThat(engine.sizeOnDisk()).as("size on disk; %s", where).isLessThan(SIZE_MAX);
                 assertThat(engine.sizeInUse()).as("size in use; %s", where).isBetween(live * 9 / 10, live * 7 / 4);
             }
             assertThat(rows(engine).equals(model))
-                    .as("rows; -D%s=%d", SEED, seed)
+                    .as("rows; %s", TestSeed.option(seed))
                     .isTrue();
         } finally {
             engine.close();

@@ -4,18 +4,24 @@ package dev.quorate.raft.core.tracker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayDeque;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Appends in flight are limited in number and size. */
 final class InflightsTest {
     private record Flight(long index, long bytes) {}
 
+    static LongStream seeds() {
+        return TestSeed.range(4);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void behavesLikeAQueue(long seed) {
         Random random = new Random(seed);
         int countMax = 1 + random.nextInt(20);

@@ -58,8 +58,8 @@ final class TestTls {
                             "password")
                     .redirectErrorStream(true)
                     .start();
-            String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (keytool.waitFor() != 0) {
+                String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 throw new AssertionError("keytool failed: " + output);
             }
             return load(file, trustManager);

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link ConnectionContract} with TLS, and checks how a transport uses certificates. */
@@ -84,6 +86,8 @@ public abstract class TlsConnectionContract extends ConnectionContract {
     }
 
     @Test
+    @Tag("slow")
+    @EnabledOnOs(OS.LINUX) // has more than one loopback address
     void connectsFromTheLocalAddress() throws IOException {
         PeerSockets sockets = new PeerSockets(false, TIMEOUT_NANOS, TIMEOUT_NANOS, "127.0.0.2");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -95,6 +99,7 @@ public abstract class TlsConnectionContract extends ConnectionContract {
                             sockets,
                             TIMEOUT_NANOS)
                     .toCompletableFuture();
+            server.setSoTimeout(30_000);
             try (Socket accepted = server.accept()) {
                 assertThat(accepted.getInetAddress().getHostAddress()).isEqualTo("127.0.0.2");
             }

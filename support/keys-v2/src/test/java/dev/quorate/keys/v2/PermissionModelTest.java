@@ -19,6 +19,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,16 +33,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * Sends random v2 requests as users with random roles. No request may show or change a key that v3 denies to its user.
- * The oracle is the v3 API of the same member. {@code -Dseed=N} selects another run.
+ * The oracle is the v3 API of the same member. {@code -Dquorate.seed=N} selects another run.
  */
 @Timeout(120)
 class PermissionModelTest {
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = TestSeed.VALUE;
     private static final int USERS = 40;
     private static final int REQUESTS = 60;
     private static final List<String> PATHS =
@@ -62,12 +64,24 @@ class PermissionModelTest {
     }
 
     @Test
+    void neitherShowsNorChangesKeysThatV3DeniesInAShortRun() {
+        check(3);
+        assertThat(denials).isPositive();
+    }
+
+    @Test
+    @Tag("slow")
     void neitherShowsNorChangesKeysThatV3Denies() {
+        check(USERS);
+        assertThat(List.of(changes, shown, denials)).allMatch(count -> count > 100);
+    }
+
+    private void check(int users) {
         Auth auth = member.auth();
         auth.userAdd(AuthUserAddRequest.withoutPassword("root")).join();
         auth.userGrantRole("root", "root").join();
         auth.enable().join();
-        for (int i = 0; i < USERS; i++) {
+        for (int i = 0; i < users; i++) {
             String user = "u" + i;
             String about = "seed " + SEED + ", " + addUser(user);
             long first = refill();
@@ -80,7 +94,6 @@ class PermissionModelTest {
             checkWatches(user, first, about);
             checkExpiry(user, about);
         }
-        assertThat(List.of(changes, shown, denials)).allMatch(count -> count > 100);
     }
 
     private <T> T one(List<T> choices) {

@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * Tests {@link FrameWriter} and {@link FrameReader} together, against the generated classes and with corrupted data.
  */
 class FrameCodecTest {
-    private static final long SEED = Long.getLong("quorate.seed", 20261126);
+    private static final long SEED = TestSeed.VALUE;
 
     private final PeerQueue urgent = new PeerQueue();
     private final PeerQueue bulk = new PeerQueue();

@@ -47,6 +47,7 @@ class HttpsPeerTransportTest extends TlsConnectionContract {
             early.addPeer(2, List.of(lateUrl));
             late.addPeer(1, List.of(earlyUrl));
             try (ServerSocket proxy = new ServerSocket(latePort, 10, InetAddress.getLoopbackAddress())) {
+                proxy.setSoTimeout(60_000);
                 early.start(new Recorder());
                 hung.add(proxy.accept());
                 hung.add(proxy.accept()); // one of the two may be a probe

@@ -20,15 +20,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @Timeout(60)
-@EnabledOnOs(OS.LINUX) // has more than one loopback address
 class PeerNetworkTest {
     @Test
+    @Tag("slow")
+    @EnabledOnOs(OS.LINUX) // has more than one loopback address
     void triesAllAddressesOfANameAndEnablesKeepAlive() throws Exception {
         InetAddress[] addresses = {InetAddress.getLoopbackAddress(), InetAddress.getByAddress(new byte[] {127, 0, 0, 2})
         };
@@ -51,6 +53,8 @@ class PeerNetworkTest {
     }
 
     @Test
+    @Tag("slow")
+    @EnabledOnOs(OS.LINUX) // has more than one loopback address
     void followsANameToItsNewAddress() throws Exception {
         AtomicReference<String> address = new AtomicReference<>();
         PeerNetwork network = new PeerNetwork(

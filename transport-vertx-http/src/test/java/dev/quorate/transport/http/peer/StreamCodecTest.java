@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
@@ -90,7 +91,7 @@ class StreamCodecTest {
     @ParameterizedTest
     @EnumSource(StreamType.class)
     void decodesEncodedMessagesFromChunksOfAnyLength(StreamType type) {
-        for (int seed = 0; seed < 200; seed++) {
+        for (long seed : TestSeed.range(200).toArray()) {
             Random random = new Random(seed);
             List<Message> messages = randomMessages(random);
             assertThat(decode(type, encode(type, messages), random))

@@ -1,0 +1,6 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/** The seed of the random tests of all modules. */
+@NullMarked
+package dev.quorate.api.seed;
+
+import org.jspecify.annotations.NullMarked;
