@@ -80,7 +80,7 @@ public final class Programs {
     }
 
     private static Command online(String name) {
-        Command root = new Command(name, "Command line for Quorate and etcd")
+        Command root = new Command(name, "Command-line client for Quorate and etcd")
                 .inheritedFlags(GlobalFlags.all())
                 .hideGlobalFlags();
         add(root, "Key-value commands", KvCommands.all());
@@ -98,12 +98,12 @@ public final class Programs {
         add(root, "Authentication commands", AuthCommands.all());
         if (own) {
             add(root, "Cluster maintenance commands", List.of(DoctorCommand.create()));
-            add(root, "Commands to look at keys and to copy them", BrowseCommands.all());
+            add(root, "Browse, export and import commands", BrowseCommands.all());
             add(
                     root,
-                    "Commands for files",
+                    "Offline commands",
                     List.of(
-                            new Command("file <subcommand>", "Works on files as etcdutl does")
+                            new Command("file <subcommand>", "Runs etcdutl's offline commands on data files")
                                     .add(OfflineCommands.files()),
                             OfflineCommands.storage()));
             add(root, "Utility commands", List.of(ShellCommand.create(() -> root(name))));

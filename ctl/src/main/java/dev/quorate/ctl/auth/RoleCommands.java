@@ -19,7 +19,8 @@ import java.util.Locale;
 /** {@code role}: roles and their permissions. */
 final class RoleCommands {
     private static final Flag PREFIX = Flag.bool("prefix", "all keys with this prefix");
-    private static final Flag FROM_KEY = Flag.bool("from-key", "all keys from this one on, in byte order");
+    private static final Flag FROM_KEY =
+            Flag.bool("from-key", "all keys greater than or equal to this one, in byte order");
 
     private RoleCommands() {}
 

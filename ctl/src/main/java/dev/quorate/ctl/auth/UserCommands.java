@@ -18,7 +18,7 @@ import dev.quorate.ctl.session.Session;
 /** {@code user}: users and their roles. */
 final class UserCommands {
     private static final Flag INTERACTIVE = Flag.bool(
-                    "interactive", "ask for the password twice; if false, read it from standard input")
+                    "interactive", "prompt for the password twice; if false, read it from standard input")
             .byDefault();
 
     private UserCommands() {}
@@ -30,11 +30,13 @@ final class UserCommands {
                                 .flags(
                                         INTERACTIVE,
                                         Flag.string("new-user-password", "", "password of the new user"),
-                                        Flag.bool("no-password", "add a user who has a certificate only"))
+                                        Flag.bool(
+                                                "no-password",
+                                                "add a user who can log in only with a client certificate"))
                                 .runs(UserCommands::add),
                         new Command("delete <name>", "Deletes a user").runs(UserCommands::delete),
                         new Command("get <name>", "Prints the roles of a user")
-                                .flags(Flag.bool("detail", "print the permissions of the roles, too"))
+                                .flags(Flag.bool("detail", "also print the permissions of the user's roles"))
                                 .runs(UserCommands::get),
                         new Command("list", "Lists the users").runs(UserCommands::list),
                         new Command("passwd <name>", "Changes the password of a user")

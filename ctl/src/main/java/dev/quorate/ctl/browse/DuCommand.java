@@ -27,17 +27,21 @@ final class DuCommand {
     private DuCommand() {}
 
     static Command create() {
-        return new Command("du [prefix]", "Prints keys and bytes by prefix, the largest first")
+        return new Command("du [prefix]", "Prints key count and size per prefix, largest first")
                 .description("""
-                    Prints keys and bytes by prefix, the largest first. A prefix ends with a slash; a key with too few
-                    slashes for the depth has a line of its own.
+                    Prints key count and size per prefix, largest first. Keys are grouped at slashes. A key with fewer
+                    slashes than --depth gets its own line.
 
-                    The bytes are those of the keys and values at one revision. The store is larger: it also holds old
+                    Sizes count keys and values at one revision. The database is larger, because it also holds old
                     revisions, deleted keys and free space.\
                     """)
                 .flags(
-                        Flag.number("depth", 1, "number of levels after the given prefix; 0 for single keys"),
-                        Flag.number("limit", 20, "number of lines, after which the rest is summed; 0 for all"))
+                        Flag.number(
+                                "depth", 1, "number of path levels below the given prefix; 0 lists individual keys"),
+                        Flag.number(
+                                "limit",
+                                20,
+                                "maximum number of lines, followed by one line for the rest; 0 for no limit"))
                 .runs(DuCommand::run);
     }
 

@@ -33,20 +33,20 @@ final class ExportCommand {
     static Command create() {
         return new Command("export [prefix]", "Writes keys and values to standard output, as JSON or YAML")
                 .description("""
-                    Writes keys and values to standard output, in a form that 'import' reads. With --format=json, each line is an
-                    object:
+                    Writes keys and values to standard output, in a format that 'import' reads. With --format=json, each
+                    line is an object:
 
                       {"key":"greeting","value":"hello"}
 
-                    Bytes that are no text appear in Base64, as "key_base64" and "value_base64". With --format=yaml, the
-                    output is a list, and such bytes are of the type !!binary.
+                    Binary data is Base64-encoded, as "key_base64" and "value_base64". With --format=yaml, the output is
+                    a list, and binary data is tagged !!binary.
 
-                    All keys are of the same revision. Leases are not part of the output, so an imported key never expires.\
+                    All keys are read at the same revision. Leases are not exported, so an imported key never expires.\
                     """)
                 .flags(
                         FORMAT,
-                        Flag.bool("array", "write one JSON array, so that 'import' detects each cut of the file"),
-                        Flag.bool("skip-leased", "omit keys that have a lease, such as those of locks"))
+                        Flag.bool("array", "write one JSON array, so that 'import' can detect a truncated file"),
+                        Flag.bool("skip-leased", "skip keys that are attached to a lease, such as lock keys"))
                 .runs(ExportCommand::run);
     }
 

@@ -39,11 +39,11 @@ final class HistoryCommand {
     }
 
     static Command create() {
-        return new Command("history <key>", "Prints each revision of a key that is not compacted")
+        return new Command("history <key>", "Prints all uncompacted revisions of a key")
                 .description("""
-                    Prints each revision of a key that is not compacted.
+                    Prints all uncompacted revisions of a key.
 
-                    Lines that a revision has removed begin with '-', new ones with '+'.\
+                    Lines that a revision removed begin with '-', and lines that it added begin with '+'.\
                     """)
                 .runs(HistoryCommand::run);
     }

@@ -63,14 +63,14 @@ final class ImportCommand {
     }
 
     static Command create() {
-        return new Command("import", "Stores the keys and values of standard input, as 'export' writes them")
+        return new Command("import", "Imports keys and values from standard input, in the format of 'export'")
                 .description("""
-                    Stores the keys and values of standard input, as 'export' writes them. JSON may also be an array,
-                    and objects may have several lines. The encoding is UTF-8, UTF-16 or UTF-32.
+                    Imports keys and values from standard input, in the format of 'export'. JSON input may also be an
+                    array, and an object may span several lines. The encoding is UTF-8, UTF-16 or UTF-32.
 
-                    The whole input is checked before the first key is stored. A large input needs room in $TMPDIR.\
+                    The whole input is validated before the first key is written. A large input needs space in $TMPDIR.\
                     """)
-                .flags(ExportCommand.FORMAT, Flag.bool("dry-run", "check the input and change nothing"))
+                .flags(ExportCommand.FORMAT, Flag.bool("dry-run", "validate the input without writing any keys"))
                 .runs(ImportCommand::run);
     }
 

@@ -22,7 +22,7 @@ final class TreeCommand {
     private TreeCommand() {}
 
     static Command create() {
-        return new Command("tree [prefix]", "Prints keys as a tree of their parts between slashes")
+        return new Command("tree [prefix]", "Prints keys as a tree, split at slashes")
                 .flags(Flag.number("depth", 0, "number of levels to print; 0 for all"))
                 .runs(TreeCommand::run);
     }

@@ -22,10 +22,10 @@ final class AlarmCommands {
     private AlarmCommands() {}
 
     static Command create() {
-        return new Command("alarm <subcommand>", "Lists and deactivates alarms")
+        return new Command("alarm <subcommand>", "Lists and disarms alarms")
                 .add(
                         new Command("list", "Lists the active alarms").runs(AlarmCommands::list),
-                        new Command("disarm", "Deactivates all alarms").runs(AlarmCommands::disarm));
+                        new Command("disarm", "Disarms all alarms").runs(AlarmCommands::disarm));
     }
 
     static AlarmResponse active(Client client) {

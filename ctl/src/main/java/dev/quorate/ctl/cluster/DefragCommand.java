@@ -27,7 +27,10 @@ final class DefragCommand {
         return new Command("defrag", "Defragments the storage of each endpoint")
                 .flags(
                         Endpoints.FLAG,
-                        Flag.string("data-dir", "", "defragment this directory of a stopped member instead"))
+                        Flag.string(
+                                "data-dir",
+                                "",
+                                "defragment this data directory of a stopped member, instead of the endpoints"))
                 .runs(DefragCommand::run);
     }
 

@@ -42,7 +42,8 @@ final class EndpointCommands {
         return new Command("endpoint <subcommand>", "Prints health, status or hash of each endpoint")
                 .inheritedFlags(Endpoints.FLAG)
                 .add(
-                        new Command("health", "Checks whether each endpoint can commit").runs(EndpointCommands::health),
+                        new Command("health", "Checks whether each endpoint can commit a proposal")
+                                .runs(EndpointCommands::health),
                         new Command("status", "Prints the status of each endpoint")
                                 .description("""
                                     Prints the status of each endpoint.

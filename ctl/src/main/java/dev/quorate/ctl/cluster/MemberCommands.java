@@ -43,7 +43,7 @@ final class MemberCommands {
                         new Command("update <member id>", "Changes the peer URLs of a member")
                                 .flags(PEER_URLS)
                                 .runs(MemberCommands::update),
-                        new Command("promote <member id>", "Makes a learner a voter")
+                        new Command("promote <member id>", "Promotes a learner to a voting member")
                                 .runs((arguments, console) ->
                                         change(arguments, console, "promoted in", Cluster::memberPromote)),
                         new Command("list", "Lists the members")

@@ -19,7 +19,7 @@ final class MoveLeaderCommand {
     private MoveLeaderCommand() {}
 
     static Command create() {
-        return new Command("move-leader <member id>", "Transfers the leadership to another member")
+        return new Command("move-leader <member id>", "Transfers leadership to another member")
                 .runs(MoveLeaderCommand::run);
     }
 

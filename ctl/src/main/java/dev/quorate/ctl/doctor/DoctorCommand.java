@@ -27,8 +27,9 @@ public final class DoctorCommand {
         return new Command("doctor", "Checks the cluster, and prints each problem with its remedy")
                 .description("""
                     Checks all members of the cluster, and prints each problem with its remedy. Changes nothing.
-                    The exit code is 1 if there is a problem. Checks that could not be made are named, and do not count.
-                    --command-timeout limits the whole command. The formats are simple and json.\
+
+                    The exit code is 1 if there is a problem. Checks that could not run are listed, but do not affect
+                    the exit code. --command-timeout applies to the whole command. The output formats are simple and json.\
                     """)
                 .runs(DoctorCommand::run);
     }

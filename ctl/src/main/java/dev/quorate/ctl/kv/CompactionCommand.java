@@ -16,7 +16,7 @@ final class CompactionCommand {
     private CompactionCommand() {}
 
     static Command create() {
-        return new Command("compaction [options] <revision>", "Discards all revisions before the given one")
+        return new Command("compaction [options] <revision>", "Compacts the key history up to the given revision")
                 .flags(Flag.bool("physical", "wait until the old revisions are deleted from storage"))
                 .runs(CompactionCommand::run);
     }

@@ -23,8 +23,8 @@ final class DeleteCommand {
                 .flags(
                         Flag.bool("prefix", "delete all keys with this prefix"),
                         Flag.bool("prev-kv", "return the deleted key-value pairs"),
-                        Flag.bool("from-key", "delete all keys from this one on, in byte order"),
-                        Flag.bool("range", "delete a range without the pause of 2 seconds"))
+                        Flag.bool("from-key", "delete all keys greater than or equal to this one, in byte order"),
+                        Flag.bool("range", "delete a range without the 2-second delay"))
                 .runs(DeleteCommand::run);
     }
 

@@ -33,7 +33,7 @@ final class GetCommand {
                         Flag.string("sort-by", "", "property to sort by: CREATE, KEY, MODIFY, VALUE or VERSION"),
                         Flag.number("limit", 0, "maximum number of keys"),
                         Flag.bool("prefix", "read all keys with this prefix"),
-                        Flag.bool("from-key", "read all keys from this one on, in byte order"),
+                        Flag.bool("from-key", "read all keys greater than or equal to this one, in byte order"),
                         Flag.number("rev", 0, "revision to read at"),
                         Flag.bool("keys-only", "omit the values"),
                         Flag.bool("count-only", "return only the number of keys (with --write-out=fields)"),

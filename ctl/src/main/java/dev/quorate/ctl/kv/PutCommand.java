@@ -23,7 +23,7 @@ final class PutCommand {
                 .description("""
                     Stores a value under a key.
 
-                    A key or value that begins with '-' must stand behind '--':
+                    If the key or value begins with '-', put '--' before it:
 
                       put -- <key> <value>
 
@@ -32,7 +32,7 @@ final class PutCommand {
                       put <key> < file\
                     """)
                 .flags(
-                        Flag.string("lease", "0", "id of the lease to attach to the key, in hexadecimal"),
+                        Flag.string("lease", "0", "ID of the lease to attach to the key, in hexadecimal"),
                         Flag.bool("prev-kv", "return the previous key-value pair"),
                         Flag.bool("ignore-value", "keep the current value"),
                         Flag.bool("ignore-lease", "keep the current lease"))

@@ -41,7 +41,7 @@ final class TxnCommand {
 
                     Conditions compare value, version, create, mod or lease of a key with =, !=, < or >.\
                     """)
-                .flags(Flag.bool("interactive", "name each part before it is read")
+                .flags(Flag.bool("interactive", "prompt for each part of the transaction")
                         .letter('i'))
                 .runs(TxnCommand::run);
     }

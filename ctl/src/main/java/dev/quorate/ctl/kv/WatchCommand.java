@@ -35,18 +35,18 @@ final class WatchCommand {
                 .description("""
                     Prints the events of a key or a range of keys.
 
-                    A program behind '--' is run once for each event. It finds the event in the variables
-                    ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE.
+                    A program given after '--' runs once for each event. It receives the event in the environment
+                    variables ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE.
 
-                    ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END replace the arguments.\
+                    You can set ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END instead of passing the arguments.\
                     """)
                 .flags(
                         Flag.bool("interactive", "read watch and progress commands from standard input")
                                 .letter('i'),
                         Flag.bool("prefix", "watch all keys with this prefix"),
                         Flag.number("rev", 0, "first revision to print; 0 for the next one"),
-                        Flag.bool("prev-kv", "print the previous key-value pair, too"),
-                        Flag.bool("progress-notify", "print the revision of the server now and then"))
+                        Flag.bool("prev-kv", "also print the previous key-value pair"),
+                        Flag.bool("progress-notify", "print periodic progress notifications with the current revision"))
                 .runs(WatchCommand::run);
     }
 

@@ -40,12 +40,11 @@ public final class LeaseCommands {
     public static Command create() {
         return new Command("lease <subcommand>", "Grants, renews, lists and revokes leases")
                 .add(
-                        new Command("grant <ttl>", "Creates a lease with a time to live in seconds")
-                                .runs(LeaseCommands::grant),
+                        new Command("grant <ttl>", "Creates a lease with a TTL in seconds").runs(LeaseCommands::grant),
                         new Command("revoke <lease id>", "Revokes a lease and deletes its keys")
                                 .runs(LeaseCommands::revoke),
-                        new Command("timetolive <lease id>", "Prints the remaining time of a lease")
-                                .flags(Flag.bool("keys", "print the keys of the lease, too"))
+                        new Command("timetolive <lease id>", "Prints the remaining TTL of a lease")
+                                .flags(Flag.bool("keys", "also print the keys attached to the lease"))
                                 .runs(LeaseCommands::timeToLive),
                         new Command("list", "Lists all leases").runs(LeaseCommands::list),
                         new Command("keep-alive <lease id>", "Renews a lease until it is revoked")

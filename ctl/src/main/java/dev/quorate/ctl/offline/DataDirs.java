@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Opens the data directory that a command line names. */
 final class DataDirs {
     static final Flag DATA_DIR = Flag.string("data-dir", "", "data directory of a stopped member");
-    static final Flag WAL_DIR =
-            Flag.string("wal-dir", "", "directory of its Raft log, if it is not in the data directory");
+    static final Flag WAL_DIR = Flag.string("wal-dir", "", "WAL directory, if it is outside the data directory");
     static final Flag TIMEOUT =
-            Flag.duration("timeout", "10s", "time to wait for a data directory that is in use; 0 for no limit");
+            Flag.duration("timeout", "10s", "how long to wait if the data directory is in use; 0 waits forever");
 
     private static final long RETRY_NANOS = 50_000_000;
 

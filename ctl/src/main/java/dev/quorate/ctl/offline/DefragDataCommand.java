@@ -17,7 +17,7 @@ final class DefragDataCommand {
                 .flags(
                         DataDirs.DATA_DIR.mandatory(),
                         DataDirs.WAL_DIR,
-                        Flag.bool("dry-run", "open the store and change nothing"))
+                        Flag.bool("dry-run", "open the store without changing it"))
                 .runs(DefragDataCommand::run);
     }
 

@@ -26,15 +26,15 @@ final class MigrateCommand {
         return new Command("migrate", "Changes the storage version of a stopped member")
                 .description("""
                     Changes the storage version of a stopped member, so that another version of etcd accepts it.
-                    An older version is refused if the Raft log contains entries that it does not know.\
+                    A downgrade fails if the WAL contains entries that the target version does not understand.\
                     """)
                 .flags(
                         DataDirs.DATA_DIR.mandatory(),
                         DataDirs.WAL_DIR,
-                        Flag.string("target-version", "", "version such as 3.6, at least 3.5")
+                        Flag.string("target-version", "", "target storage version, such as 3.6; at least 3.5")
                                 .mandatory(),
-                        Flag.bool("force", "set the version even if it is refused"),
-                        Flag.bool("dry-run", "check the version and the Raft log, and change nothing"))
+                        Flag.bool("force", "set the version even if the checks fail"),
+                        Flag.bool("dry-run", "check the version and the WAL without changing anything"))
                 .runs(MigrateCommand::run);
     }
 

@@ -32,18 +32,23 @@ final class SnapshotRestoreCommand {
                     --initial-advertise-peer-urls, and with the same --initial-cluster.\
                     """)
                 .flags(
-                        Flag.string("data-dir", "", "directory to create; by default the name with the suffix .etcd"),
-                        Flag.string("wal-dir", "", "directory of the Raft log; by default in the data directory"),
+                        Flag.string(
+                                "data-dir",
+                                "",
+                                "data directory to create; defaults to the member name followed by .etcd"),
+                        Flag.string("wal-dir", "", "WAL directory; by default, the WAL is in the data directory"),
                         Flag.string("initial-cluster", "default=http://localhost:2380", "members of the new cluster"),
                         Flag.string("initial-cluster-token", "etcd-cluster", "token of the new cluster"),
                         Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of this member"),
                         Flag.string("name", "default", "name of this member"),
                         Flag.string("storage", "bbolt", "storage engine of the new data directory"),
-                        Flag.bool("dry-run", "check the flags and the snapshot, and write nothing"),
+                        Flag.bool("dry-run", "check the flags and the snapshot without writing anything"),
                         Flag.bool("skip-hash-check", "accept a file without a hash, such as a copy of member/snap/db"),
                         Flag.unsigned("initial-memory-map-size", 10737418240L, "accepted for compatibility"),
-                        Flag.unsigned("bump-revision", 0, "number to add to the last revision"),
-                        Flag.bool("mark-compacted", "compact all revisions of the snapshot; goes with --bump-revision"))
+                        Flag.unsigned("bump-revision", 0, "amount to add to the snapshot's latest revision"),
+                        Flag.bool(
+                                "mark-compacted",
+                                "mark all revisions of the snapshot as compacted; use with --bump-revision"))
                 .runs(SnapshotRestoreCommand::run);
     }
 

@@ -17,12 +17,12 @@ final class SnapshotStatusCommand {
 
     /** Creates the command. etcdctl 3.4 and 3.5 do not print the storage version, and etcdutl does. */
     static Command create(boolean withVersion) {
-        return new Command("status <file>", "Checks a snapshot file and prints its content in figures")
+        return new Command("status <file>", "Verifies a snapshot file and prints its statistics")
                 .description("""
-                    Checks a snapshot file and prints its content in figures.
+                    Verifies a snapshot file and prints its statistics.
 
-                    The simple format has the columns hash, revision, number of keys and size. Except in etcdctl,
-                    the storage version follows.\
+                    The simple format has the columns hash, revision, number of keys and size. quoratectl and etcdutl
+                    also print the storage version.\
                     """)
                 .runs((arguments, console) -> run(arguments, console, withVersion));
     }

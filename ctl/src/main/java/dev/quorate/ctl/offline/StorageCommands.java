@@ -30,18 +30,21 @@ final class StorageCommands {
                                 .runs(StorageCommands::check),
                         new Command("convert [data-dir]", "Changes the storage engine of a data directory")
                                 .description("""
-                                    Changes the storage engine of a data directory of Quorate or etcd.
+                                    Changes the storage engine of a Quorate or etcd data directory.
 
                                     If the command is interrupted, the member starts with either the old or the new store.
-                                    Of two stores, the newer one is converted, and the other one is kept under a new name.\
+                                    If the directory holds two stores, the newer one is converted and the other is renamed.\
                                     """)
                                 .flags(
                                         DataDirs.DATA_DIR,
                                         DataDirs.WAL_DIR,
-                                        Flag.string("from", "", "current engine; a store of another one is refused"),
+                                        Flag.string(
+                                                "from",
+                                                "",
+                                                "expected current engine; the command fails if the store uses another one"),
                                         Flag.string("to", "", "new engine: rocksdb, h2 or bbolt")
                                                 .mandatory(),
-                                        Flag.bool("dry-run", "verify the checksums and change nothing"))
+                                        Flag.bool("dry-run", "verify the checksums without changing anything"))
                                 .runs(StorageCommands::convert));
     }
 

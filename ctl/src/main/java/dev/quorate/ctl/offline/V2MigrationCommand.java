@@ -32,29 +32,30 @@ final class V2MigrationCommand {
     static Command create() {
         return new Command("migrate", "Migrates keys in a v2 store to a mvcc store")
                 .description("""
-                    Converts the data of a stopped etcd member, versions 2.0 to 3.5, to keys of the v3 API.
+                    Converts the v2 data of a stopped etcd member (etcd 2.0 to 3.5) to v3 keys.
 
                     Stop all members of the cluster first, and migrate each of them. The old data is kept in member.v2.
 
-                    With --from, copies the keys of a running server to the cluster at --endpoints, and follows all
-                    changes until the command is stopped.\
+                    With --from, copies the keys of a running v2 cluster to the cluster at --endpoints instead, and
+                    follows all changes until the command is stopped.\
                     """)
                 .flags(
                         Flag.string("data-dir", "", "Path to the data directory"),
                         Flag.string("wal-dir", "", "Path to the WAL directory"),
                         Flag.bool("no-ttl", "Do not convert TTL keys"),
                         Flag.string("transformer", "", "Path to the user-provided transformer program"),
-                        Flag.string("to", "", "data directory to create; by default, the new data replaces the old"),
+                        Flag.string(
+                                "to", "", "new data directory to create; by default, the data is migrated in place"),
                         Flag.string("storage", "bbolt", "storage engine of the new data: rocksdb, h2 or bbolt"),
                         Flag.string(
                                 "ttl",
                                 "keep",
-                                "keys with a TTL: keep them without it, give them a lease, or drop them"),
+                                "what to do with keys that have a TTL: keep (without the TTL), lease or drop"),
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
-                        Flag.bool("with-auth", "migrate users and roles of the v2 API, too"),
-                        Flag.bool("with-hidden", "migrate keys and directories whose names begin with _, too"),
-                        Flag.strings("from", "", "client URLs of a running cluster with the v2 API"),
-                        Flag.string("report", "", "file for the list of everything that is not migrated"),
+                        Flag.bool("with-auth", "also migrate v2 users and roles"),
+                        Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
+                        Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
+                        Flag.string("report", "", "write a list of everything that is not migrated to this file"),
                         Flag.bool("dry-run", "read and convert the data, but write nothing"))
                 .runs(V2MigrationCommand::run);
     }

@@ -31,14 +31,14 @@ final class ElectCommand {
     private ElectCommand() {}
 
     static Command create() {
-        return new Command("elect <name> [proposal]", "Takes part in an election, or prints its leaders")
+        return new Command("elect <name> [proposal]", "Campaigns in a leader election, or observes it")
                 .description("""
-                    Takes part in an election, or prints its leaders.
+                    Campaigns in a leader election, or observes it.
 
-                    With a proposal, the command waits until it is elected, prints its key and proposal, and leads until
-                    SIGINT or SIGTERM.\
+                    With a proposal, the command waits until it is elected, prints its key and proposal, and remains
+                    the leader until SIGINT or SIGTERM.\
                     """)
-                .flags(Flag.bool("listen", "print the current and all later leaders")
+                .flags(Flag.bool("listen", "print the current leader and every leader change")
                         .letter('l'))
                 .runs(ElectCommand::run);
     }

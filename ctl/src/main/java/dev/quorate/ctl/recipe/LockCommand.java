@@ -20,16 +20,20 @@ final class LockCommand {
     private LockCommand() {}
 
     static Command create() {
-        return new Command("lock <name> [<program> <arguments>...]", "Holds a lock, or runs a program under a lock")
+        return new Command(
+                        "lock <name> [<program> <arguments>...]",
+                        "Acquires a lock, and optionally runs a program while holding it")
                 .description("""
-                    Holds a lock, or runs a program under a lock.
+                    Acquires a lock, and optionally runs a program while holding it.
 
-                    Without a program, the command prints the key of the lock and holds it until SIGINT or SIGTERM.
-                    A program finds the key in ETCD_LOCK_KEY and the revision in ETCD_LOCK_REV. Its exit code becomes that of
-                    the command. After a signal, the command keeps the lock until the program has ended. A second signal
-                    kills the program.\
+                    Without a program, the command prints the lock key and holds the lock until SIGINT or SIGTERM.
+
+                    A program receives the key and its revision in the environment variables ETCD_LOCK_KEY and
+                    ETCD_LOCK_REV, and the command exits with the program's exit code. After a signal, the command keeps
+                    the lock until the program exits. A second signal kills the program.\
                     """)
-                .flags(Flag.number("ttl", 10, "seconds after which the lock is released if this process has failed"))
+                .flags(Flag.number(
+                        "ttl", 10, "lease TTL in seconds, after which the lock is released if this process dies"))
                 .runs(LockCommand::run);
     }
 

@@ -32,31 +32,31 @@ public final class GlobalFlags {
      */
     public static Flag[] all() {
         return new Flag[] {
-            Flag.strings("endpoints", "127.0.0.1:2379", "addresses of the servers"),
-            Flag.bool("debug", "print the settings of the client"),
+            Flag.strings("endpoints", "127.0.0.1:2379", "comma-separated server addresses"),
+            Flag.bool("debug", "print the client settings"),
             Flag.string("write-out", "simple", "output format: fields, json, protobuf, simple or table")
                     .letter('w'),
-            Flag.bool("hex", "print keys, values and ids in hexadecimal"),
-            Flag.duration("dial-timeout", "2s", "time limit of the authentication"),
-            Flag.duration("command-timeout", "5s", "time limit of a command that does not wait for events"),
-            Flag.duration("keepalive-time", "2s", "silence after which the server is asked for a sign of life"),
-            Flag.duration("keepalive-timeout", "6s", "time limit of that sign of life"),
-            Flag.number("max-request-bytes", 0, "size limit of requests in bytes (0: 2 MiB)"),
-            Flag.number("max-recv-bytes", 0, "size limit of responses in bytes (0: 2 GiB)"),
-            Flag.bool("insecure-transport", "connect without TLS if neither certificate nor https is given")
+            Flag.bool("hex", "print keys, values and IDs in hexadecimal"),
+            Flag.duration("dial-timeout", "2s", "timeout for logging in"),
+            Flag.duration("command-timeout", "5s", "timeout for commands that do not wait for events"),
+            Flag.duration("keepalive-time", "2s", "idle time before a keepalive ping is sent to the server"),
+            Flag.duration("keepalive-timeout", "6s", "timeout for a keepalive ping"),
+            Flag.number("max-request-bytes", 0, "maximum request size in bytes (0 means 2 MiB)"),
+            Flag.number("max-recv-bytes", 0, "maximum response size in bytes (0 means 2 GiB)"),
+            Flag.bool("insecure-transport", "connect without TLS, unless a certificate or an https endpoint is given")
                     .byDefault(),
-            Flag.bool("insecure-discovery", "use endpoints without TLS that DNS names")
+            Flag.bool("insecure-discovery", "accept endpoints without TLS from DNS SRV records")
                     .byDefault(),
-            Flag.bool("insecure-skip-tls-verify", "accept any certificate of a server (for tests only)"),
-            Flag.string("cert", "", "file with the certificate of the client"),
-            Flag.string("key", "", "file with the private key of the client"),
-            Flag.string("cacert", "", "file with the certificate authorities that servers are verified against"),
-            Flag.string("auth-jwt-token", "", "signed token that replaces --user and --password"),
-            Flag.string("user", "", "user name, or name:password; without a password, the command asks for it"),
-            Flag.string("password", "", "password of --user"),
-            Flag.string("discovery-srv", "", "domain whose SRV records name the endpoints")
+            Flag.bool("insecure-skip-tls-verify", "do not verify server certificates (for tests only)"),
+            Flag.string("cert", "", "client certificate file (mTLS)"),
+            Flag.string("key", "", "private key file for the client certificate"),
+            Flag.string("cacert", "", "CA bundle for verifying server certificates"),
+            Flag.string("auth-jwt-token", "", "JWT to authenticate with, instead of --user and --password"),
+            Flag.string("user", "", "user name, or name:password; prompts for the password if none is given"),
+            Flag.string("password", "", "password for --user"),
+            Flag.string("discovery-srv", "", "DNS domain whose SRV records list the endpoints")
                     .letter('d'),
-            Flag.string("discovery-srv-name", "", "suffix of the service name in those records")
+            Flag.string("discovery-srv-name", "", "suffix of the service name in the SRV records")
         };
     }
 

@@ -34,13 +34,13 @@ public final class ShellCommand {
      * @param root creates the commands that the shell runs
      */
     public static Command create(Supplier<Command> root) {
-        return new Command("shell", "Runs many commands, one per line")
+        return new Command("shell", "Runs commands interactively or from a script, one per line")
                 .description("""
-                    Runs many commands, one per line, without the name of the program.
+                    Runs commands interactively or from a script, one per line. Omit the program name.
                     Global flags such as --endpoints apply to each command that does not set them.
 
                     On a terminal, the shell has a history and completes commands, flags and keys. Otherwise it reads
-                    standard input, and its exit code is 1 if a command has failed.\
+                    standard input, and exits with code 1 if any command failed.\
                     """)
                 .runs(new ShellCommand(root)::run);
     }

@@ -51,7 +51,7 @@ final class CheckCommands {
     static Command create() {
         return new Command("check <subcommand>", "Measures the cluster under load")
                 .add(
-                        new Command("perf", "Checks throughput and latency of writes for a minute")
+                        new Command("perf", "Checks write throughput and latency for one minute")
                                 .flags(flags("/etcdctl-check-perf/"))
                                 .runs(CheckCommands::performance),
                         new Command("datascale", "Checks how much memory the server needs for many keys")
@@ -64,7 +64,7 @@ final class CheckCommands {
     private static Flag[] flags(String prefix) {
         return new Flag[] {
             Flag.string("load", "s", "size of the load: s(small), m(medium), l(large) or xl(xLarge)"),
-            Flag.string("prefix", prefix, "prefix of the keys, which must not exist before"),
+            Flag.string("prefix", prefix, "prefix for the test keys; no key with this prefix may exist yet"),
             Flag.bool("auto-compact", "compact all revisions afterwards"),
             Flag.bool("auto-defrag", "defragment the storage afterwards")
         };

@@ -58,9 +58,9 @@ public final class CompletionCommand {
      * @param program name of the program that the script completes
      */
     public static Command create(String program) {
-        return new Command("completion [bash|zsh|fish|powershell]", "Prints a script that completes command lines")
+        return new Command("completion [bash|zsh|fish|powershell]", "Prints a shell completion script")
                 .description("""
-                    Prints a script that completes command lines in a shell, including keys.
+                    Prints a shell completion script, which also completes keys.
 
                       bash:        source <(PROGRAM completion bash)
                       zsh:         PROGRAM completion zsh > "${fpath[1]}/_PROGRAM"

@@ -54,15 +54,15 @@ final class MirrorCommand {
                         Flag.string("prefix", "", "prefix of the keys to copy"),
                         Flag.number("rev", 0, "copy only changes from this revision on"),
                         Flag.unsigned("max-txn-ops", 128, "maximum number of changes in a transaction"),
-                        Flag.string("dest-prefix", "", "prefix that replaces --prefix in the other cluster"),
-                        Flag.bool("no-dest-prefix", "remove --prefix from the keys in the other cluster"),
-                        Flag.string("dest-cert", "", "file with the certificate for the other cluster"),
-                        Flag.string("dest-key", "", "file with the private key of that certificate"),
-                        Flag.string("dest-cacert", "", "file with the certificate authorities of the other cluster"),
-                        Flag.bool("dest-insecure-transport", "connect to the other cluster without TLS")
+                        Flag.string("dest-prefix", "", "prefix that replaces --prefix in the destination cluster"),
+                        Flag.bool("no-dest-prefix", "strip --prefix from the keys in the destination cluster"),
+                        Flag.string("dest-cert", "", "client certificate file for the destination cluster"),
+                        Flag.string("dest-key", "", "private key file for --dest-cert"),
+                        Flag.string("dest-cacert", "", "CA bundle for verifying the destination cluster"),
+                        Flag.bool("dest-insecure-transport", "connect to the destination cluster without TLS")
                                 .byDefault(),
-                        Flag.string("dest-user", "", "user name, or name:password, in the other cluster"),
-                        Flag.string("dest-password", "", "password of --dest-user"))
+                        Flag.string("dest-user", "", "user name, or name:password, for the destination cluster"),
+                        Flag.string("dest-password", "", "password for --dest-user"))
                 .runs(MirrorCommand::run);
     }
 

@@ -16,7 +16,7 @@ final class KeyCommands {
     private static final Flag TTL = Flag.number("ttl", 0, "time to live in seconds");
     private static final Flag SORT = Flag.bool("sort", "sort the result");
     private static final Flag QUORUM =
-            Flag.bool("quorum", "read through the leader").letter('q');
+            Flag.bool("quorum", "perform a linearizable (quorum) read").letter('q');
     private static final Flag RECURSIVE =
             Flag.bool("recursive", "include all keys below a directory").letter('r');
 
@@ -62,7 +62,7 @@ final class KeyCommands {
                 command("rm <key>", "Removes a key or a directory", KeyCommands::remove)
                         .flags(
                                 RECURSIVE,
-                                Flag.bool("dir", "remove an empty directory, too"),
+                                Flag.bool("dir", "allow removing an empty directory"),
                                 Flag.string("with-value", "", "value that the key must have"),
                                 Flag.number("with-index", 0, "index that the key must have")),
                 command("rmdir <key>", "Removes an empty directory or a key", KeyCommands::removeDirectory),

@@ -38,7 +38,7 @@ public final class V2Program {
             console.out().println("etcdctl version: " + EtcdVersion.SERVER).println("API version: 2");
             return OptionalInt.of(0);
         }
-        Command root = new Command("etcdctl", "Command line for the v2 API of Quorate and etcd")
+        Command root = new Command("etcdctl", "Command-line client for the v2 API of Quorate and etcd")
                 .description("""
                     Command line for the keys of the v2 API. The server needs --enable-v2.
 

@@ -77,16 +77,16 @@ final class V2Session {
             Flag.string("peers", "", "old name of --endpoints").letter('C'),
             Flag.string("output", "simple", "output format: simple, extended or json")
                     .letter('o'),
-            Flag.string("cert-file", "", "file with the certificate of the client"),
-            Flag.string("key-file", "", "file with the private key of the client"),
-            Flag.string("ca-file", "", "file with the certificate authorities that servers are verified against"),
-            Flag.string("username", "", "user name, or name:password; without a password, the command asks for it")
+            Flag.string("cert-file", "", "client certificate file (mTLS)"),
+            Flag.string("key-file", "", "private key file for the client certificate"),
+            Flag.string("ca-file", "", "CA bundle for verifying server certificates"),
+            Flag.string("username", "", "user name, or name:password; prompts for the password if none is given")
                     .letter('u'),
-            Flag.duration("timeout", "2s", "time limit of each endpoint; 0 for none"),
-            Flag.duration("total-timeout", "5s", "time limit of a command other than watch"),
-            Flag.bool("no-sync", "exit with 4 instead of 2 if no endpoint is reached"),
+            Flag.duration("timeout", "2s", "timeout per endpoint; 0 for no timeout"),
+            Flag.duration("total-timeout", "5s", "timeout for the whole command; does not apply to watch"),
+            Flag.bool("no-sync", "exit with code 4 instead of 2 if no endpoint is reachable"),
             Flag.bool("debug", "print the endpoints"),
-            Flag.string("discovery-srv", "", "not offered").letter('D'),
+            Flag.string("discovery-srv", "", "not supported").letter('D'),
             Flag.bool("insecure-discovery", "accepted for compatibility")
         };
     }

@@ -17,13 +17,13 @@ record EndpointFlags(String listenAddress, List<String> endpoints, String domain
     static EndpointFlags read(Declarations in) {
         return new EndpointFlags(
                 in.flag("listen-addr", "Address to listen on.").text(DEFAULT_ADDRESS),
-                nonEmpty(in.flag("endpoints", "Client endpoints of the members, with commas between them.")
+                nonEmpty(in.flag("endpoints", "Comma-separated client endpoints of the members.")
                         .list(List.of("127.0.0.1:2379"))),
-                in.flag("discovery-srv", "DNS domain whose SRV records name the endpoints.")
+                in.flag("discovery-srv", "DNS domain whose SRV records list the endpoints.")
                         .text(""),
                 in.flag("discovery-srv-name", "Suffix of the service name in the SRV records.")
                         .text(""),
-                in.flag("insecure-discovery", "Use endpoints from SRV records without checking their certificates.")
+                in.flag("insecure-discovery", "Use endpoints from SRV records without verifying their certificates.")
                         .bool(false));
     }
 

@@ -27,9 +27,9 @@ final class GatewayCommand implements ProxyCommands.Command {
 
     GatewayCommand(Declarations in) {
         flags = EndpointFlags.read(in);
-        caFile = in.flag("trusted-ca-file", "Certificate authorities of the endpoints from SRV records.")
+        caFile = in.flag("trusted-ca-file", "CA bundle for verifying the endpoints found in SRV records.")
                 .text("");
-        retryDelay = in.flag("retry-delay", "Time between attempts to reach a failed endpoint.")
+        retryDelay = in.flag("retry-delay", "Delay before retrying an unreachable endpoint.")
                 .duration(Duration.ofMinutes(1));
     }
 

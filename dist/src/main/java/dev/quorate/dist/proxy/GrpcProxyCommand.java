@@ -88,55 +88,57 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
         keepAlive = NetworkFlags.keepAlive(in, KeepAlive.DEFAULTS);
         syncInterval = in.flag(
                         "endpoints-auto-sync-interval",
-                        "Time between updates of the endpoints from the member list; 0 for never.")
+                        "Interval for refreshing the endpoints from the member list; 0 disables it.")
                 .duration(Duration.ZERO);
-        pingInterval = in.flag("dial-keepalive-time", "Idle time after which members are pinged; 0 for never.")
+        pingInterval = in.flag("dial-keepalive-time", "Idle time before a keepalive ping to a member; 0 disables it.")
                 .duration(Duration.ZERO);
-        pingTimeout = in.flag("dial-keepalive-timeout", "Time that a member has to respond to a ping.")
+        pingTimeout = in.flag("dial-keepalive-timeout", "Timeout for a keepalive ping to a member.")
                 .duration(Duration.ofSeconds(20));
-        pingsWithoutCalls = in.flag("permit-without-stream", "Ping members also while there are no calls.")
+        pingsWithoutCalls = in.flag("permit-without-stream", "Send keepalive pings even if no call is active.")
                 .bool(false);
-        sendBytesMax = in.flag("max-send-bytes", "Maximum size of a request to a member.")
+        sendBytesMax = in.flag("max-send-bytes", "Maximum size of a request to a member, in bytes.")
                 .number(1_572_864);
-        receiveBytesMax = in.flag("max-recv-bytes", "Maximum size of a response from a member.")
+        receiveBytesMax = in.flag("max-recv-bytes", "Maximum size of a response from a member, in bytes.")
                 .number(Integer.MAX_VALUE);
-        memberCert = in.flag("cert", "Client certificate for the members, without a common name.")
+        memberCert = in.flag(
+                        "cert", "Client certificate file for connecting to members. Must have no common name (CN).")
                 .text("");
-        memberKey = in.flag("key", "Private key of --cert.").text("");
-        memberCaFile =
-                in.flag("cacert", "Certificate authorities of the members.").text("");
-        skipsVerification = in.flag("insecure-skip-tls-verify", "Accept any certificate of a member; only for tests.")
+        memberKey = in.flag("key", "Private key file for --cert.").text("");
+        memberCaFile = in.flag("cacert", "CA bundle for verifying the members.").text("");
+        skipsVerification = in.flag("insecure-skip-tls-verify", "Do not verify member certificates. For tests only.")
                 .bool(false);
-        namespace = in.flag("namespace", "Prefix that is added to all keys of clients.")
+        namespace = in.flag("namespace", "Prefix to add to all keys in client requests.")
                 .text("");
         leasingPrefix = in.flag(
                         "experimental-leasing-prefix",
-                        "Answer linearizable reads from memory, and claim their keys under this prefix.")
+                        "Serve linearizable reads from a cache, and record ownership of the cached keys under this prefix.")
                 .text("");
         ordered = in.flag(
-                        "experimental-serializable-ordering", "Never answer a read with an older revision than before.")
+                        "experimental-serializable-ordering",
+                        "Never answer a read at an older revision than an earlier read.")
                 .bool(false);
         advertiseUrl = in.flag(
-                        "advertise-client-url", "Address of the proxy in member lists; empty to list the members.")
+                        "advertise-client-url",
+                        "Proxy address to report in member lists. If empty, the real members are listed.")
                 .text(EndpointFlags.DEFAULT_ADDRESS);
         resolverPrefix = in.flag(
-                        "resolver-prefix", "Prefix of the keys in which the proxies of a cluster are registered.")
+                        "resolver-prefix", "Key prefix under which the proxies of a cluster register themselves.")
                 .text("");
-        resolverTtlSeconds = in.flag("resolver-ttl", "Seconds after which the entry of a failed proxy disappears.")
+        resolverTtlSeconds = in.flag("resolver-ttl", "TTL of the proxy's registration, in seconds.")
                 .number(0);
         metricsUrl = in.flag("metrics-addr", "URL of an additional port for metrics and health checks.")
                 .text("");
         autoTls = in.flag("auto-tls", "Serve clients over TLS with a self-signed certificate.")
                 .bool(false);
-        selfSignedYears = in.flag("self-signed-cert-validity", "Years for which the self-signed certificate is valid.")
+        selfSignedYears = in.flag("self-signed-cert-validity", "Validity of the self-signed certificate, in years.")
                 .unsigned(1);
         dataDir = in.flag("data-dir", "Directory for the self-signed certificate.")
                 .text("default.proxy");
-        tlsVersionMin = in.flag("tls-min-version", "Earliest version of TLS for clients: TLS1.2 or TLS1.3.")
+        tlsVersionMin = in.flag("tls-min-version", "Minimum TLS version for clients: TLS1.2 or TLS1.3.")
                 .text("TLS1.2");
-        tlsVersionMax = in.flag("tls-max-version", "Latest version of TLS for clients: TLS1.2 or TLS1.3.")
+        tlsVersionMax = in.flag("tls-max-version", "Maximum TLS version for clients: TLS1.2 or TLS1.3.")
                 .text("");
-        cipherSuites = in.flag("listen-cipher-suites", "Cipher suites for clients, with commas between them.")
+        cipherSuites = in.flag("listen-cipher-suites", "Comma-separated cipher suites for client connections.")
                 .list(List.of());
         logsCalls =
                 in.flag("experimental-enable-grpc-logging", "Log all requests.").bool(false);
@@ -147,13 +149,17 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
 
     private static TlsFiles files(Declarations in) {
         return new TlsFiles(
-                in.flag("cert-file", "Certificate for clients.").text(""),
-                in.flag("key-file", "Private key of --cert-file.").text(""),
-                "",
-                "",
-                in.flag("trusted-ca-file", "Certificate authorities of clients, which must then present a certificate.")
+                in.flag("cert-file", "Server certificate file for client connections.")
                         .text(""),
-                in.flag("client-crl-file", "Revoked certificates of clients.").text(""));
+                in.flag("key-file", "Private key file for --cert-file.").text(""),
+                "",
+                "",
+                in.flag(
+                                "trusted-ca-file",
+                                "CA bundle for verifying clients, which must then present a certificate (mTLS).")
+                        .text(""),
+                in.flag("client-crl-file", "Certificate revocation list (CRL) for clients.")
+                        .text(""));
     }
 
     @Override

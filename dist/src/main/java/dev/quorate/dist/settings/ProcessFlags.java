@@ -51,7 +51,8 @@ public record ProcessFlags(
 
     static ProcessFlags read(Declarations in) {
         in.group("Discovery");
-        String fallback = in.flag("discovery-fallback", "Only `exit` is allowed: the server ends if discovery fails.")
+        String fallback = in.flag(
+                        "discovery-fallback", "What to do if discovery fails. The only allowed value is `exit`.")
                 .withoutKey()
                 .choice("exit", "exit", "proxy");
         refuseIf(
@@ -59,12 +60,14 @@ public record ProcessFlags(
                 "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
         ProcessFlags logging = logging(in, tracing(in));
         in.group("Process");
-        in.flag("config-file", "YAML file with the settings. All other flags and variables are then ignored.")
+        in.flag(
+                        "config-file",
+                        "YAML configuration file. If this is set, all other flags and their environment variables are ignored.")
                 .withoutKey()
                 .text("");
         in.flag("version", "Print the version and exit.").withoutKey().bool(false);
         replaced(in, "enable-pprof", "Profile with `jcmd` instead.").bool(false);
-        replaced(in, "memory-mlock", "Forbid swapping in the service manager instead.")
+        replaced(in, "memory-mlock", "Disable swapping in the service manager instead.")
                 .bool(false);
         for (String name : OF_OLD_VERSIONS) {
             in.flag(name, "A flag of old versions of etcd.")
@@ -82,21 +85,22 @@ public record ProcessFlags(
     private static CallTracer.@Nullable Settings tracing(Declarations in) {
         in.group("Tracing");
         boolean enabled = in.flag(
-                        "enable-distributed-tracing", "Send spans of client calls to an OpenTelemetry collector.")
+                        "enable-distributed-tracing",
+                        "Trace client calls, and export the spans to an OpenTelemetry collector.")
                 .bool(false);
         String address = in.flag(
                         "distributed-tracing-address",
-                        "Host and port of the collector, or `unix:PATH`, for OTLP over gRPC without TLS.")
+                        "Address of the OpenTelemetry collector: `HOST:PORT` or `unix:PATH`. The protocol is OTLP over gRPC, without TLS.")
                 .text("localhost:4317");
-        String service = in.flag("distributed-tracing-service-name", "The attribute `service.name` of the spans.")
+        String service = in.flag("distributed-tracing-service-name", "Value of the `service.name` attribute in spans.")
                 .text("etcd");
         String instance = in.flag(
                         "distributed-tracing-instance-id",
-                        "The attribute `service.instance.id`; give each member its own.")
+                        "Value of the `service.instance.id` attribute in spans. Use a different one for each member.")
                 .text("");
         int rate = in.flag(
                         "distributed-tracing-sampling-rate",
-                        "How many of a million calls without `traceparent` are sampled.")
+                        "Number of calls to sample per million. Applies to calls that have no `traceparent` header.")
                 .number(0);
         if (!enabled) {
             return null;
@@ -125,22 +129,25 @@ public record ProcessFlags(
 
     private static ProcessFlags logging(Declarations in, CallTracer.@Nullable Settings tracing) {
         in.group("Logging");
-        String level = in.flag("log-level", "Lowest level to log: `debug`, `info`, `warn` or `error`.")
+        String level = in.flag("log-level", "Minimum log level: `debug`, `info`, `warn` or `error`.")
                 .text("info");
-        String format = in.flag("log-format", "Format of log lines: `json` or `console`.")
-                .text("json");
+        String format =
+                in.flag("log-format", "Log format: `json` or `console`.").text("json");
         List<String> outputs = in.flag(
                         "log-outputs",
-                        "Files to log to, `stdout`, `stderr` or `systemd/journal`. `default` is standard error.")
+                        "Where to write the server log: file paths, `stdout`, `stderr` or `systemd/journal`. `default` means standard error.")
                 .list(List.of("default"));
-        boolean rotated = in.flag("enable-log-rotation", "Rotate the log, which must be a single file.")
+        boolean rotated = in.flag(
+                        "enable-log-rotation", "Rotate the server log. `--log-outputs` must be a single file.")
                 .bool(false);
         String rotation = in.flag(
                         "log-rotation-config-json",
-                        "Size of a log file in MiB; age in days and number of rotated files, 0 for no limit; whether their names have the local time; whether they are compressed.")
+                        "Log rotation settings as JSON. `maxsize` is the file size in MiB that triggers a rotation. `maxage` (in days) and `maxbackups` limit the rotated files; 0 means no limit. `localtime` uses local time in their names, and `compress` compresses them.")
                 .text(
                         "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\": false}");
-        String logger = in.flag("logger", "Only `zap` is allowed: log lines have the form of that library.")
+        String logger = in.flag(
+                        "logger",
+                        "The only allowed value is `zap`. Log lines have the format of zap, etcd's logging library.")
                 .text("zap");
         refuseIf(logger.equals("capnslog"), "--logger=capnslog is removed in v3.5");
         refuseIf(!logger.equals("zap"), "unknown logger option \"" + logger + "\"");

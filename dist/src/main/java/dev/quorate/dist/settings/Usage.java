@@ -62,8 +62,8 @@ public final class Usage {
 
     /** Returns the flags of the server with their defaults and descriptions, and the feature gates. */
     public static String flags(Declarations flags) {
-        StringBuilder text =
-                new StringBuilder("\nFlags (also as variables ETCD_NAME_OF_FLAG, or keys of --config-file):\n");
+        StringBuilder text = new StringBuilder(
+                "\nFlags (also as environment variables ETCD_NAME_OF_FLAG, or as keys in --config-file):\n");
         groups(flags).forEach((title, members) -> {
             text.append('\n').append(title).append(":\n");
             for (Setting flag : members) {

@@ -20,28 +20,30 @@ final class ClusterFlags {
         in.group("Cluster");
         Setting members = in.flag(
                 "initial-cluster",
-                "Names and peer URLs of the first members, such as `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`. Ignored once the member has data.");
+                "Names and peer URLs of the initial members, such as `a=http://10.0.0.1:2380,b=http://10.0.0.2:2380`. Ignored once the member has data.");
         String text = members.text(
                 now.initialMembers().isPresent() ? now.initialMembers().get().toString() : "");
         String state = in.flag(
                         "initial-cluster-state",
-                        "`new` creates the cluster; `existing` joins one to which the member was added.")
+                        "`new` bootstraps a new cluster. `existing` joins a running cluster, after `member add`.")
                 .choice(now.initialState() == ClusterConfig.State.NEW ? "new" : "existing", "new", "existing");
         ClusterConfig cluster = now.withInitialState(
                         state.equals("new") ? ClusterConfig.State.NEW : ClusterConfig.State.EXISTING)
-                .withToken(in.flag("initial-cluster-token", "Distinguishes clusters with the same peer URLs.")
+                .withToken(in.flag(
+                                "initial-cluster-token",
+                                "Cluster token for the bootstrap. It gives different IDs to clusters that have the same peer URLs.")
                         .text(now.token()))
                 .withForceNew(in.flag(
                                 "force-new-cluster",
-                                "Remove all other members at startup and continue alone. With the autopilot: only once, and only without a quorum.")
+                                "Remove all other members at startup and continue as a one-member cluster. With the autopilot, this takes effect only once, and only if the cluster has no quorum.")
                         .bool(now.forceNew()))
                 .withStrictReconfigCheck(
-                        in.flag("strict-reconfig-check", "Refuse changes of the membership that could cost the quorum.")
+                        in.flag("strict-reconfig-check", "Reject membership changes that could cause quorum loss.")
                                 .bool(now.strictReconfigCheck()))
                 .withAutopilot(autopilot(in, now.autopilot()));
         Setting learners = in.flag(
                 "max-learners",
-                "Maximum number of learners, for additions that this member receives. The autopilot admits 16 unless this is set.");
+                "Maximum number of learners in the cluster, checked by the member that receives the request to add one. If this is not set, the autopilot allows 16.");
         int learnersMax = learners.number(now.learnersMax());
         cluster = (learners.isGiven() ? cluster.withLearnersMax(learnersMax) : cluster)
                 .withDiscovery(discovery(in, now.discovery()));
@@ -62,32 +64,33 @@ final class ClusterFlags {
     private static AutopilotConfig autopilot(Declarations in, AutopilotConfig now) {
         return now.withEnabled(in.flag(
                                 "autopilot",
-                                "Form the cluster, replace wiped members and free space without an operator. The members of `--initial-cluster` vote; other instances are learners.")
+                                "Automatically bootstrap the cluster, replace wiped members and reclaim space. The members listed in `--initial-cluster` are voters; other instances join as learners.")
                         .own()
                         .bool(now.enabled()))
-                .withRemoveAfter(
-                        in.flag("autopilot-remove-after", "Time after which the autopilot removes a silent learner.")
-                                .own()
-                                .duration(now.removeAfter()));
+                .withRemoveAfter(in.flag(
+                                "autopilot-remove-after",
+                                "How long a learner may be unreachable before the autopilot removes it.")
+                        .own()
+                        .duration(now.removeAfter()));
     }
 
     private static DiscoverySettings discovery(Declarations in, DiscoverySettings now) {
         in.group("Discovery");
-        String domain = in.flag("discovery-srv", "DNS domain whose SRV records name the first members.")
+        String domain = in.flag("discovery-srv", "DNS domain whose SRV records list the initial members.")
                 .text(now.domain());
         String service = in.flag("discovery-srv-name", "Suffix of the service name in the SRV records.")
                 .text(now.service());
         return new DiscoverySettings(
-                in.flag("discovery", "URL of a v2 discovery service at which the first members register.")
+                in.flag("discovery", "URL of a v2 discovery service where the initial members register.")
                         .text(now.url()),
                 in.flag("discovery-proxy", "HTTP proxy for the v2 discovery service.")
                         .text(now.proxy()),
                 in.flag(
                                 "discovery-endpoints",
-                                "Client endpoints of another cluster, the registry, in which the first members register.")
+                                "Client endpoints of the v3 discovery service: another cluster, where the initial members register.")
                         .withKey(CLIENT + "endpoints")
                         .list(now.endpoints()),
-                in.flag("discovery-token", "Name of the new cluster in the registry.")
+                in.flag("discovery-token", "Token that identifies the new cluster in the v3 discovery service.")
                         .withKey("discovery-config.token")
                         .text(now.token()),
                 client(in, now.client()),
@@ -97,39 +100,41 @@ final class ClusterFlags {
 
     private static DiscoverySettings.ClientSettings client(Declarations in, DiscoverySettings.ClientSettings now) {
         return new DiscoverySettings.ClientSettings(
-                flag(in, "", "dial-timeout", "Time limit for connecting to the registry.")
+                flag(in, "", "dial-timeout", "Timeout for connecting to the v3 discovery service.")
                         .duration(now.dialTimeout()),
-                flag(in, "", "request-timeout", "Time limit for a request to the registry.")
+                flag(in, "", "request-timeout", "Timeout for a request to the v3 discovery service.")
                         .duration(now.requestTimeout()),
-                flag(in, "", "keepalive-time", "Idle time after which the registry is pinged.")
+                flag(in, "", "keepalive-time", "Idle time before a keepalive ping is sent to the v3 discovery service.")
                         .duration(now.keepAliveTime()),
-                flag(in, "", "keepalive-timeout", "Time that the registry has to respond to a ping.")
+                flag(in, "", "keepalive-timeout", "Timeout for a keepalive ping to the v3 discovery service.")
                         .duration(now.keepAliveTimeout()),
                 certificates(in, now.tls()),
-                in.flag("discovery-user", "User in the registry.")
+                in.flag("discovery-user", "User name for the v3 discovery service.")
                         .withKey(CLIENT + "auth.username")
                         .text(now.user()),
-                flag(in, "auth.", "password", "Password of that user.").text(now.password()));
+                flag(in, "auth.", "password", "Password for `--discovery-user`.")
+                        .text(now.password()));
     }
 
     private static DiscoverySettings.Certificates certificates(Declarations in, DiscoverySettings.Certificates now) {
         return new DiscoverySettings.Certificates(
-                flag(in, "secure.", "cert", "Client certificate for the registry.")
+                flag(in, "secure.", "cert", "Client certificate file for the v3 discovery service.")
                         .text(now.cert()),
-                flag(in, "secure.", "key", "Private key of that certificate.").text(now.key()),
-                flag(in, "secure.", "cacert", "Certificate authorities of the registry.")
+                flag(in, "secure.", "key", "Private key file for `--discovery-cert`.")
+                        .text(now.key()),
+                flag(in, "secure.", "cacert", "CA bundle for verifying the v3 discovery service.")
                         .text(now.authorities()),
                 flag(
                                 in,
                                 "secure.",
                                 "insecure-transport",
-                                "Connect to the registry without TLS, unless certificates are given.")
+                                "Connect to the v3 discovery service without TLS, unless certificates are configured.")
                         .bool(now.insecure()),
                 flag(
                                 in,
                                 "secure.",
                                 "insecure-skip-tls-verify",
-                                "Accept any certificate of the registry; only for tests.")
+                                "Do not verify the certificate of the v3 discovery service. For tests only.")
                         .bool(now.skipVerify()));
     }
 

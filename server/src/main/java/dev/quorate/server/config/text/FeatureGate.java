@@ -14,31 +14,40 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public enum FeatureGate {
-    ALL_ALPHA("AllAlpha", Stage.ALPHA, "Enables all alpha gates that are not set."),
-    ALL_BETA("AllBeta", Stage.BETA, "Enables all beta gates that are not set."),
+    ALL_ALPHA("AllAlpha", Stage.ALPHA, "Enables all alpha gates that are not set explicitly."),
+    ALL_BETA("AllBeta", Stage.BETA, "Enables all beta gates that are not set explicitly."),
     STOP_GRPC_SERVICE_ON_DEFRAG(
             "StopGRPCServiceOnDefrag",
             Stage.ALPHA,
             "The gRPC health service reports `NOT_SERVING` during a defragmentation."),
     INITIAL_CORRUPT_CHECK(
-            "InitialCorruptCheck", Stage.ALPHA, "A starting member compares its keys with those of its peers."),
-    COMPACT_HASH_CHECK("CompactHashCheck", Stage.ALPHA, "The leader compares the hashes of the members' compactions."),
+            "InitialCorruptCheck",
+            Stage.ALPHA,
+            "At startup, the member compares its keys with its peers to detect corruption."),
+    COMPACT_HASH_CHECK(
+            "CompactHashCheck",
+            Stage.ALPHA,
+            "The leader compares the members' compaction hashes to detect corruption."),
     TXN_MODE_WRITE_WITH_SHARED_BUFFER(
-            "TxnModeWriteWithSharedBuffer", Stage.BETA, "No effect: transactions copy no write buffer."),
+            "TxnModeWriteWithSharedBuffer", Stage.BETA, "No effect: Quorate's transactions never copy a write buffer."),
     LEASE_CHECKPOINT(
             "LeaseCheckpoint",
             Stage.ALPHA,
-            "The remaining time of leases is replicated, so a new leader does not reset it."),
+            "Replicates the remaining TTL of leases, so that a leader change does not reset it."),
     LEASE_CHECKPOINT_PERSIST(
-            "LeaseCheckpointPersist", Stage.ALPHA, "Requires `LeaseCheckpoint`, and adds nothing to it."),
+            "LeaseCheckpointPersist", Stage.ALPHA, "Requires `LeaseCheckpoint`, and has no additional effect."),
     SET_MEMBER_LOCAL_ADDR(
-            "SetMemberLocalAddr", Stage.ALPHA, "Connections to peers start from the member's advertised IP address."),
+            "SetMemberLocalAddr",
+            Stage.ALPHA,
+            "Outgoing peer connections use the member's advertised IP address as their source address."),
     FAST_LEASE_KEEP_ALIVE(
-            "FastLeaseKeepAlive", Stage.BETA, "The leader renews a known lease without waiting for unapplied entries."),
+            "FastLeaseKeepAlive",
+            Stage.BETA,
+            "The leader renews an existing lease without waiting for pending Raft entries to be applied."),
     PRIORITY_REQUEST(
             "PriorityRequest",
             Stage.ALPHA,
-            "Leases are revoked even while the member is too far behind for other writes.");
+            "Lease revocations are accepted even while the member rejects other writes because it is too far behind in applying Raft entries.");
 
     private enum Stage {
         ALPHA,

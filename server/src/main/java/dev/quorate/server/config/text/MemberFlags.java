@@ -53,7 +53,9 @@ public final class MemberFlags {
     private MemberFlags(Declarations in) {
         this.in = in;
         in.group("Member");
-        gates = in.flag("feature-gates", "Features to switch on or off, such as `LeaseCheckpoint=true,AllBeta=true`.")
+        gates = in.flag(
+                        "feature-gates",
+                        "Feature gates to enable or disable, such as `LeaseCheckpoint=true,AllBeta=true`.")
                 .gates();
     }
 
@@ -69,7 +71,7 @@ public final class MemberFlags {
 
     private Result read(MemberConfig now) {
         String name =
-                in.flag("name", "Name of the member, unique in its cluster.").text(now.name());
+                in.flag("name", "Member name. Must be unique in the cluster.").text(now.name());
         StorageConfig storage = storage(now.storage());
         boolean discardsV2Data = discardsV2Data();
         ClientConfig clients = NetworkFlags.clients(in, now.clients());
@@ -96,35 +98,39 @@ public final class MemberFlags {
         in.group("Storage");
         Setting engine = in.flag(
                         "storage",
-                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. Without this setting, an existing data directory keeps its engine.")
+                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. If this is not set, an existing data directory keeps its current engine.")
                 .own();
         Setting folder =
-                in.flag("data-dir", "Data directory. The server's default is the member's name followed by `.etcd`.");
-        Setting snapshots = in.flag("max-snapshots", "Snapshot files to retain; 0 for all. Deprecated.");
+                in.flag("data-dir", "Data directory. The server defaults to the member name followed by `.etcd`.");
+        Setting snapshots = in.flag("max-snapshots", "Number of Raft snapshot files to keep; 0 keeps all. Deprecated.");
         if (snapshots.isGiven()) {
             in.warn("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.");
         }
         return now.withEngine(engine.text(now.engine()))
                 .withDataDir(folder.path(Optional.of(now.dataDir())).orElse(now.dataDir()))
                 .withSnapshotsMax(snapshots.unsigned(now.snapshotsMax()))
-                .withWalDir(in.flag("wal-dir", "Directory of the Raft log, if it is not in the data directory.")
+                .withWalDir(in.flag(
+                                "wal-dir",
+                                "Separate directory for the write-ahead log (WAL). By default, the WAL is in the data directory.")
                         .path(now.walDir()))
-                .withWalsMax(in.flag("max-wals", "Files of the Raft log to retain; 0 for all.")
+                .withWalsMax(in.flag("max-wals", "Number of WAL files to keep; 0 keeps all.")
                         .unsigned(now.walsMax()))
-                .withUnsafeNoSync(
-                        in.flag("unsafe-no-fsync", "Write without fsync. A crash of the machine then loses data.")
-                                .bool(now.unsafeNoSync()))
+                .withUnsafeNoSync(in.flag("unsafe-no-fsync", "Disable fsync. Unsafe: a machine crash then loses data.")
+                        .bool(now.unsafeNoSync()))
                 .withCommits(commits(now.commits()));
     }
 
     private CommitSettings commits(CommitSettings now) {
         long millis = in.flag(
-                        "backend-batch-interval", "Longest time between two commits of `bbolt`; 0 for the default.")
+                        "backend-batch-interval",
+                        "Maximum time between two commits of the `bbolt` engine; 0 uses the default.")
                 .duration(Duration.ofMillis(now.intervalMillis()))
                 .toMillis();
-        int changes = in.flag("backend-batch-limit", "Changes after which `bbolt` commits; 0 for the default.")
+        int changes = in.flag(
+                        "backend-batch-limit",
+                        "Number of pending changes that triggers a commit of the `bbolt` engine; 0 uses the default.")
                 .number(now.changesMax());
-        in.flag("backend-bbolt-freelist-type", "The engine `bbolt` has one kind of free list.")
+        in.flag("backend-bbolt-freelist-type", "Quorate's `bbolt` engine has only one freelist type.")
                 .without(Setting.Effect.BUILT_IN)
                 .text("");
         return new CommitSettings(
@@ -136,7 +142,7 @@ public final class MemberFlags {
     private boolean discardsV2Data() {
         Setting stage = in.flag(
                 "v2-deprecation",
-                "`write-only-drop-data` or `write-only-skip-check` lets the member discard the keys and users of etcd's v2 store. With `write-only` or `gone`, it refuses them.");
+                "What to do if the data directory contains keys or users of etcd's v2 store. With `write-only` or `gone`, the member refuses to start. With `write-only-drop-data` or `write-only-skip-check`, it discards the v2 data.");
         String value =
                 stage.choices("write-only", "write-only", "write-only-skip-check", "write-only-drop-data", "gone");
         boolean discards = value.equals("write-only-drop-data") || value.equals("write-only-skip-check");
@@ -153,7 +159,7 @@ public final class MemberFlags {
                 .unsigned(now.heartbeatMillis());
         Setting timeout = in.flag(
                 "election-timeout",
-                "Milliseconds without a heartbeat after which a follower starts an election: at least five heartbeats, at most 50000.");
+                "Milliseconds that a follower waits for a heartbeat before it starts an election. Must be at least five heartbeat intervals, and at most 50000.");
         long election = timeout.unsigned(now.electionMillis());
         refuseIf(
                 timeout.isGiven() && election > ELECTION_MILLIS_MAX,
@@ -163,37 +169,39 @@ public final class MemberFlags {
                 .withElectionMillis(election)
                 .withPreVote(in.flag(
                                 "pre-vote",
-                                "Ask for pre-votes before an election, so that a returning member does not depose the leader.")
+                                "Run Raft's pre-vote phase before an election, so that a rejoining member does not disrupt the leader.")
                         .bool(now.preVote()))
                 .withInitialElectionTickAdvance(
-                        in.flag("initial-election-tick-advance", "Shorten the first election timeout after a start.")
+                        in.flag("initial-election-tick-advance", "Shorten the first election timeout after startup.")
                                 .bool(now.initialElectionTickAdvance()))
-                .withSnapshotCount(in.flag("snapshot-count", "Applied entries between two snapshots of the Raft log.")
-                        .unsigned(now.snapshotCount()))
-                .withSnapshotCatchUpEntries(
-                        in.flag("snapshot-catchup-entries", "Entries to retain behind a snapshot for slow followers.")
-                                .unsigned(now.snapshotCatchUpEntries()));
+                .withSnapshotCount(
+                        in.flag("snapshot-count", "Number of applied Raft entries between two Raft snapshots.")
+                                .unsigned(now.snapshotCount()))
+                .withSnapshotCatchUpEntries(in.flag(
+                                "snapshot-catchup-entries",
+                                "Number of Raft entries to keep after taking a snapshot, so that slow followers can catch up from the Raft log.")
+                        .unsigned(now.snapshotCatchUpEntries()));
     }
 
     private ServiceConfig service(ServiceConfig now) {
         in.group("Requests and limits");
         return now.withQuotaBytes(in.flag(
                                 "quota-backend-bytes",
-                                "Size of the store at which writes are refused: 0 for 2 GiB, or less with the engine `memory`; negative for no limit.")
+                                "Storage quota: the database size in bytes at which writes are rejected. 0 means 2 GiB, or less with the `memory` engine. A negative value disables the quota.")
                         .number(now.quotaBytes()))
                 .withMemoryBytes(in.flag(
                                 "memory-budget-bytes",
-                                "Part of the heap for requests, responses, caches and the key index, at least 32 MiB; 0 for all of it, or half of it if embedded.")
+                                "Heap memory in bytes for requests, responses, caches and the key index; at least 32 MiB. 0 means the whole heap, or half of the heap in an embedded member.")
                         .own()
                         .number(now.memoryBytes()))
-                .withRequestBytesMax(in.flag("max-request-bytes", "Maximum size of a request.")
+                .withRequestBytesMax(in.flag("max-request-bytes", "Maximum request size in bytes.")
                         .unsigned(now.requestBytesMax()))
                 .withTxnOpsMax(in.flag("max-txn-ops", "Maximum number of operations in a transaction.")
                         .unsigned(now.txnOpsMax()))
                 .withWatchProgressInterval(unlessZero(
                         in.flag(
                                 "watch-progress-notify-interval",
-                                "Interval between progress notifications of idle watches; 0 for the default."),
+                                "Interval between progress notifications on idle watches; 0 uses the default."),
                         now.watchProgressInterval()))
                 .withLeases(this::leases)
                 .withCompaction(compaction(now.compaction()))
@@ -215,25 +223,27 @@ public final class MemberFlags {
         boolean wasByRevision = now.autoMode() == CompactionConfig.Mode.REVISION;
         String mode = in.flag(
                         "auto-compaction-mode",
-                        "Unit of the retention: `periodic` for a time, `revision` for a number of revisions.")
+                        "How to interpret `--auto-compaction-retention`: `periodic` for a time span, `revision` for a number of revisions.")
                 .text(wasByRevision ? "revision" : "periodic");
         boolean byRevision = mode.equals("revision");
         refuseIf(mode.isEmpty(), "undefined auto-compaction-mode");
         refuseIf(!byRevision && !mode.equals("periodic"), "unknown auto-compaction-mode \"" + mode + "\"");
         Setting retention = in.flag(
                 "auto-compaction-retention",
-                "History to retain: a duration, a number of hours, or a number of revisions; 0 for no automatic compaction. Unless this is set, the autopilot limits the history.");
+                "How much history automatic compaction keeps: a duration or a number of hours in `periodic` mode, a number of revisions in `revision` mode. 0 disables automatic compaction. If this is not set and the autopilot is enabled, the autopilot limits the history.");
         String text = retention.text(String.valueOf(now.autoRetention()));
         refuseIf(
                 byRevision != wasByRevision && now.autoRetention() != 0 && !retention.isGiven(),
                 "--auto-compaction-mode changes the unit of the retention: set --auto-compaction-retention with it");
-        int batch = in.flag("compaction-batch-limit", "Rows that a compaction deletes in one batch; 0 for the default.")
+        int batch = in.flag(
+                        "compaction-batch-limit",
+                        "Number of rows that a compaction deletes per batch; 0 uses the default.")
                 .number(now.batchLimit());
         return (retention.isGiven() ? now.withAutoRetention(retention(text, byRevision)) : now)
                 .withAutoMode(byRevision ? CompactionConfig.Mode.REVISION : CompactionConfig.Mode.PERIODIC)
                 .withBatchLimit(batch == 0 ? now.batchLimit() : batch)
                 .withBatchPause(unlessZero(
-                        in.flag("compaction-sleep-interval", "Pause after each batch of deletions."),
+                        in.flag("compaction-sleep-interval", "Pause between two compaction batches."),
                         now.batchPause()));
     }
 
@@ -262,19 +272,19 @@ public final class MemberFlags {
 
     private AuthConfig auth(AuthConfig now) {
         in.group("Authentication");
-        Setting ttl = in.flag("auth-token-ttl", "Seconds for which a simple token is valid after its last use.");
+        Setting ttl = in.flag("auth-token-ttl", "Seconds after its last use at which a simple auth token expires.");
         long seconds =
                 Math.min(Integer.MAX_VALUE, ttl.unsigned(now.simpleTokenTtl().toSeconds()));
         return now.withSimpleTokenTtl(ttl.isGiven() ? Duration.ofSeconds(seconds) : now.simpleTokenTtl())
                 .withToken(in.flag(
                                 "auth-token",
-                                "Kind of tokens: `simple`, or `jwt` with options, such as `jwt,priv-key=FILE,sign-method=RS256,ttl=10m`.")
+                                "Auth token type: `simple`, or `jwt` followed by JWT options, such as `jwt,priv-key=FILE,sign-method=RS256,ttl=10m`.")
                         .text(now.token()))
                 .withBcryptCost(in.flag(
                                 "bcrypt-cost",
-                                "Cost of password hashes, from 4 to 31. Each step doubles the time of a login.")
+                                "Cost factor of bcrypt password hashes, from 4 to 31. Each increment doubles the time that a login takes.")
                         .unsigned(now.bcryptCost()))
-                .withAuditLog(in.flag("audit-log", "File of the audit log, or `stdout`.")
+                .withAuditLog(in.flag("audit-log", "Write an audit log to this file, or to `stdout`.")
                         .own()
                         .text(now.auditLog()));
     }
@@ -283,11 +293,11 @@ public final class MemberFlags {
         in.group("Maintenance");
         Duration downgrade = in.flag(
                         "downgrade-check-time",
-                        "Interval at which the leader checks whether a downgrade is complete; 0 for never.")
+                        "Interval at which the leader checks whether a downgrade is complete; 0 disables the check.")
                 .duration(now.downgradeInterval());
         Setting threshold = in.flag(
                 "bootstrap-defrag-threshold-megabytes",
-                "Defragment at the start if that frees at least this many MiB; 0 for never.");
+                "Defragment at startup if that would free at least this many MiB; 0 disables it.");
         long mebibytes = Math.min(Long.MAX_VALUE >> 20, threshold.unsigned(now.defragmentationBytes() >> 20));
         CorruptionConfig corruption = corruption(now.corruption());
         BackupConfig backup = backup(now.backup());
@@ -304,7 +314,7 @@ public final class MemberFlags {
         boolean enabled = !now.compactionInterval().isZero();
         Duration interval = in.flag(
                         "compact-hash-check-time",
-                        "Interval at which the leader compares the hashes of compactions, with the gate `CompactHashCheck`.")
+                        "Interval at which the leader compares the members' compaction hashes to detect corruption. Requires the `CompactHashCheck` feature gate.")
                 .duration(enabled ? now.compactionInterval() : HASH_CHECK_INTERVAL);
         if (interval.isZero() || interval.isNegative()) {
             throw new InvalidSettingException(
@@ -315,20 +325,21 @@ public final class MemberFlags {
                 .withAtStart(FeatureGate.INITIAL_CORRUPT_CHECK.isEnabled(gates, now.atStart()))
                 .withInterval(in.flag(
                                 "corrupt-check-time",
-                                "Interval at which the leader compares the keys of all members; 0 for never.")
+                                "Interval at which the leader compares the keys of all members to detect corruption; 0 disables the check.")
                         .duration(now.interval()));
     }
 
     private BackupConfig backup(BackupConfig now) {
         BackupConfig backup = now.withFolder(
-                        in.flag("backup-dir", "Directory in which the leader writes scheduled backups.")
+                        in.flag("backup-dir", "Enable scheduled backups, which the leader writes to this directory.")
                                 .own()
                                 .path(now.folder()))
-                .withInterval(in.flag("backup-interval", "Time between two backups.")
+                .withInterval(in.flag("backup-interval", "Interval between scheduled backups.")
                         .own()
                         .duration(now.interval()))
-                .withRetention(
-                        in.flag("backup-retention", "Backups to retain.").own().unsigned(now.retention()));
+                .withRetention(in.flag("backup-retention", "Number of scheduled backups to keep.")
+                        .own()
+                        .unsigned(now.retention()));
         if (in.get("backup-interval").isGiven() || in.get("backup-retention").isGiven()) {
             ConfigRules.checkBackups(backup);
         }
@@ -337,13 +348,18 @@ public final class MemberFlags {
 
     private MonitoringConfig monitoring(MonitoringConfig now) {
         in.group("Monitoring");
-        return now.withCallHistograms(
-                        in.flag("metrics", "`extensive` adds histograms of the duration of gRPC calls to the metrics.")
-                                .text(now.callHistograms() ? "extensive" : "basic")
-                                .equals("extensive"))
-                .withSlowApply(in.flag("warning-apply-duration", "Log a command or a read that takes longer.")
+        return now.withCallHistograms(in.flag(
+                                "metrics",
+                                "Level of detail of the metrics: `basic`, or `extensive` to add gRPC latency histograms.")
+                        .text(now.callHistograms() ? "extensive" : "basic")
+                        .equals("extensive"))
+                .withSlowApply(in.flag(
+                                "warning-apply-duration",
+                                "Log a warning if applying a request or serving a read takes longer than this.")
                         .duration(now.slowApply()))
-                .withSlowCall(in.flag("warning-unary-request-duration", "Log a unary gRPC call that takes longer.")
+                .withSlowCall(in.flag(
+                                "warning-unary-request-duration",
+                                "Log a warning if a unary gRPC call takes longer than this.")
                         .duration(now.slowCall()));
     }
 }

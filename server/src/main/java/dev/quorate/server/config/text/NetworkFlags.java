@@ -24,14 +24,14 @@ public final class NetworkFlags {
 
     static ClientConfig clients(Declarations in, ClientConfig now) {
         in.group("Clients");
-        ClientConfig clients = now.withListenUrls(
-                        toListenOn(in.flag("listen-client-urls", "URLs to listen on for clients."), now.listenUrls()))
+        ClientConfig clients = now.withListenUrls(toListenOn(
+                        in.flag("listen-client-urls", "URLs to listen on for client traffic."), now.listenUrls()))
                 .withAdvertiseUrls(in.flag("advertise-client-urls", "Client URLs to publish in the member list.")
                         .urls(now.advertiseUrls()))
                 .withMetricsUrls(toListenOn(
                         in.flag(
                                 "listen-metrics-urls",
-                                "Further URLs to listen on, for metrics and health checks only."),
+                                "Additional URLs to listen on, which serve only metrics and health checks."),
                         now.metricsUrls()))
                 .withHttpSettings(http(in, now.httpSettings()))
                 .withConcurrentStreamsMax(concurrentStreams(in, now.concurrentStreamsMax()))
@@ -47,49 +47,57 @@ public final class NetworkFlags {
                 toListenOn(
                         in.flag(
                                 "listen-client-http-urls",
-                                "URLs to listen on for HTTP. The client URLs then serve only gRPC."),
+                                "Separate URLs to listen on for HTTP requests. If this is set, `--listen-client-urls` serves only gRPC."),
                         now.urls()),
-                in.flag("cors", "Origins whose web pages may send requests; `*` for all.")
+                in.flag("cors", "Origins that may send cross-origin (CORS) requests; `*` allows all.")
                         .set(Setting.Type.ORIGINS, now.origins()),
-                in.flag("host-whitelist", "Host names that HTTP requests without TLS may be addressed to; `*` for all.")
+                in.flag(
+                                "host-whitelist",
+                                "Host names to accept in the `Host` header of HTTP requests without TLS; `*` allows all.")
                         .set(Setting.Type.STRING, now.hosts()),
                 in.flag("enable-grpc-gateway", "Serve the v3 API as JSON over HTTP.")
                         .bool(now.gateway()),
-                in.flag("enable-v2", "Serve the v2 API, on the keys of the v3 store.")
+                in.flag("enable-v2", "Serve etcd's v2 API. v2 and v3 clients share the same keys.")
                         .bool(now.v2()),
                 in.flag(
                                 "enable-console",
-                                "Serve the web console at `/console`. It needs the JSON gateway. Off by default under the name `etcd` and in an embedded member.")
+                                "Serve the web console at `/console`. Requires `--enable-grpc-gateway`. Off by default if the server is started as `compat/etcd`, and in an embedded member.")
                         .own()
                         .bool(now.console()));
     }
 
     /** Declares the limit of streams, for the member and the gRPC proxy. */
     public static long concurrentStreams(Declarations in, long now) {
-        return in.flag("max-concurrent-streams", "Maximum number of streams of a client connection.")
+        return in.flag("max-concurrent-streams", "Maximum number of concurrent streams per client connection.")
                 .unsigned32(now);
     }
 
     /** Declares the pings on client connections, for the member and the gRPC proxy. */
     public static KeepAlive keepAlive(Declarations in, KeepAlive now) {
         return new KeepAlive(
-                in.flag("grpc-keepalive-min-time", "Close the connection of a client that pings more often.")
+                in.flag(
+                                "grpc-keepalive-min-time",
+                                "Minimum interval between a client's keepalive pings. A client that pings more often is disconnected.")
                         .duration(now.clientIntervalMin()),
-                in.flag("grpc-keepalive-interval", "Idle time after which a client is pinged; 0 for never.")
+                in.flag(
+                                "grpc-keepalive-interval",
+                                "Idle time before a keepalive ping is sent to a client; 0 disables these pings.")
                         .duration(now.interval()),
-                in.flag("grpc-keepalive-timeout", "Time that a client has to respond to a ping.")
+                in.flag("grpc-keepalive-timeout", "Timeout for a keepalive ping to a client.")
                         .duration(now.timeout()));
     }
 
     static PeerConfig peers(Declarations in, PeerConfig now, Map<String, Boolean> gates) {
         in.group("Peers and sockets");
         PeerConfig peers = now.withListenUrls(toListenOn(
-                        in.flag("listen-peer-urls", "URLs to listen on for other members."), now.listenUrls()))
-                .withAdvertiseUrls(in.flag("initial-advertise-peer-urls", "URLs at which other members reach this one.")
-                        .urls(now.advertiseUrls()))
+                        in.flag("listen-peer-urls", "URLs to listen on for peer traffic from other members."),
+                        now.listenUrls()))
+                .withAdvertiseUrls(
+                        in.flag("initial-advertise-peer-urls", "Peer URLs that other members use to reach this member.")
+                                .urls(now.advertiseUrls()))
                 .withTransport(in.flag(
                                 "peer-transport",
-                                "Protocol between members, the same for all: `http`, which is that of etcd, or `grpc`.")
+                                "Peer protocol: `http` (compatible with etcd) or `grpc`. All members must use the same one.")
                         .own()
                         .text(now.transport()));
         String local = now.sockets().localAddress();
@@ -102,7 +110,7 @@ public final class NetworkFlags {
     }
 
     private static SocketConfig sockets(Declarations in, SocketConfig now, String localAddress) {
-        in.flag("socket-reuse-address", "Ports can always be opened again right after a stop.")
+        in.flag("socket-reuse-address", "Ports can always be reused immediately after a shutdown.")
                 .withKey("socket-options.reuse-address")
                 .without(Setting.Effect.BUILT_IN)
                 .bool(false);
@@ -110,10 +118,10 @@ public final class NetworkFlags {
                 in.flag("socket-reuse-port", "Let other processes listen on the same client and peer ports.")
                         .withKey("socket-options.reuse-port")
                         .bool(now.reusePort()),
-                in.flag("raft-read-timeout", "Close a connection to another member after this time without data.")
+                in.flag("raft-read-timeout", "Close a peer connection if no data arrives for this long.")
                         .withoutKey()
                         .duration(now.readTimeout()),
-                in.flag("raft-write-timeout", "Close a connection to another member if a write stalls for this time.")
+                in.flag("raft-write-timeout", "Close a peer connection if a write stalls for this long.")
                         .withoutKey()
                         .duration(now.writeTimeout()),
                 localAddress);

@@ -22,11 +22,12 @@ final class TlsFlags {
     TlsFlags(Declarations in) {
         this.in = in;
         in.group("TLS");
-        versionMin = in.flag("tls-min-version", "Earliest version of TLS: `TLS1.2` or `TLS1.3`.");
-        versionMax = in.flag("tls-max-version", "Latest version of TLS: `TLS1.2` or `TLS1.3`.");
+        versionMin = in.flag("tls-min-version", "Minimum TLS version: `TLS1.2` or `TLS1.3`.");
+        versionMax = in.flag("tls-max-version", "Maximum TLS version: `TLS1.2` or `TLS1.3`.");
         suites = in.flag(
-                "cipher-suites", "Cipher suites of TLS 1.2, by their names in Go; empty for a secure selection.");
-        years = in.flag("self-signed-cert-validity", "Years for which a self-signed certificate is valid.");
+                "cipher-suites",
+                "TLS 1.2 cipher suites to allow, named as in Go and etcd. If empty, a secure default list is used.");
+        years = in.flag("self-signed-cert-validity", "Validity period of self-signed certificates, in years.");
     }
 
     TlsConfig ofClients(TlsConfig now) {
@@ -61,43 +62,50 @@ final class TlsFlags {
         return new TlsConfig(
                 new TlsSettings(
                         new TlsFiles(
-                                flag(prefix, "cert-file", "Certificate of the `https` URLs.")
+                                flag(prefix, "cert-file", "Server certificate file for the `https` URLs.")
                                         .text(files.certFile()),
-                                flag(prefix, "key-file", "Private key of the certificate.")
+                                flag(prefix, "key-file", "Private key file for the server certificate.")
                                         .text(files.keyFile()),
                                 flag(
                                                 prefix,
                                                 "client-cert-file",
-                                                "Another certificate for connections that the member opens.")
+                                                "Client certificate file for the member's outgoing connections, in place of the server certificate.")
                                         .text(files.clientCertFile()),
-                                flag(prefix, "client-key-file", "Private key of that certificate.")
+                                flag(prefix, "client-key-file", "Private key file for the outgoing client certificate.")
                                         .text(files.clientKeyFile()),
                                 flag(
                                                 prefix,
                                                 "trusted-ca-file",
-                                                "Certificate authorities. Callers must then present a certificate.")
+                                                "Trusted CA bundle. If this is set, incoming connections must present a client certificate (mTLS).")
                                         .text(files.trustedCaFile()),
-                                in.flag(crl, "List of revoked certificates.")
+                                in.flag(crl, "Certificate revocation list (CRL) file.")
                                         .withoutKey()
                                         .text(files.crlFile()),
                                 files.clientCertAuth(),
                                 files.selfSigned()),
                         new CertificateRules(
-                                flag(prefix, "client-cert-auth", "Require a trusted certificate of each caller.")
+                                flag(
+                                                prefix,
+                                                "client-cert-auth",
+                                                "Require a trusted client certificate on every incoming connection (mTLS).")
                                         .bool(rules.clientsRequired()),
-                                in.flag(names, "Accept only certificates with one of these common names.")
+                                in.flag(names, "Accept only certificates with one of these common names (CN).")
                                         .withKey(section + "allowed-cn")
                                         .list(rules.commonNames()),
-                                in.flag(hosts, "Accept only certificates that are valid for one of these hosts.")
+                                in.flag(
+                                                hosts,
+                                                "Accept only certificates that are valid for one of these host names (SAN).")
                                         .withKey(section + "allowed-hostname")
                                         .list(rules.hosts()),
-                                !in.flag(skip, "Do not compare the address of a caller with its certificate.")
+                                !in.flag(
+                                                skip,
+                                                "Do not check the address of an incoming connection against the SANs of its client certificate.")
                                         .withKey(section + "skip-client-san-verification")
                                         .bool(inUse && !rules.clientAddress()),
                                 rules.serverName()),
                         protocols(now.settings().protocols()),
                         now.settings().selfSigned()),
-                flag(prefix, "auto-tls", "Create a self-signed certificate if none is given.")
+                flag(prefix, "auto-tls", "Generate a self-signed certificate if no certificate is configured.")
                         .bool(now.auto()),
                 years.unsigned(now.selfSignedYears()));
     }
