@@ -59,6 +59,14 @@
       junit.jupiter.execution.timeout.threaddump.enabled = true
     </test.limits>
 
+    <!-- The fast tier, which the profile "full" extends. A phase of "none" leaves a step out. -->
+    <test.excludedTags>slow</test.excludedTags>
+    <test.tags></test.tags> <!-- -Pfull -Dtest.tags=slow leaves out the tests of the fast tier -->
+    <skipITs>true</skipITs>
+    <checks.phase>none</checks.phase>
+    <assemble.phase>none</assemble.phase>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile> <!-- target/*-reports/*-output.txt -->
+    <surefire.printSummary>false</surefire.printSummary> <!-- no line for a class that passes -->
     <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -242,6 +250,8 @@
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
+            <groups>${test.tags}</groups>
+            <excludedGroups>${test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <!-- Fails a module whose tests hang. Far above the duration of any module. -->
@@ -316,7 +326,7 @@
           <includeResources>false</includeResources> <!-- with LICENSE as a resource, it would read the target folders of all modules -->
           <consoleOutput>true</consoleOutput>
         </configuration>
-        <executions><execution><id>structure</id><phase>process-test-classes</phase><goals><goal>check</goal></goals></execution></executions>
+        <executions><execution><id>structure</id><phase>${checks.phase}</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <groupId>de.thetaphi</groupId><artifactId>forbiddenapis</artifactId><version>3.11</version>
@@ -325,7 +335,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>calls</id><phase>process-classes</phase><goals><goal>check</goal></goals>
+            <id>calls</id><phase>${checks.phase}</phase><goals><goal>check</goal></goals>
             <configuration>
               <bundledSignatures>
                 <bundledSignature>jdk-unsafe</bundledSignature>
@@ -336,7 +346,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>calls-of-tests</id><phase>process-test-classes</phase><goals><goal>testCheck</goal></goals>
+            <id>calls-of-tests</id><phase>${checks.phase}</phase><goals><goal>testCheck</goal></goals>
             <configuration>
               <signaturesFiles><signaturesFile>${checks}/forbidden-tests.txt</signaturesFile></signaturesFiles>
             </configuration>
@@ -347,7 +357,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>declared</id><phase>verify</phase><goals><goal>analyze-only</goal></goals>
+            <id>declared</id><phase>${checks.phase}</phase><goals><goal>analyze-only</goal></goals>
             <configuration>
               <failOnWarning>true</failOnWarning>
               <!-- No class refers to runtime dependencies. -->
@@ -379,7 +389,7 @@
             <licenseHeader><content>/* SPDX-License-Identifier: Apache-2.0 */</content></licenseHeader>
           </java>
         </configuration>
-        <executions><execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
+        <executions><execution><id>format</id><phase>${checks.phase}</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
@@ -393,8 +403,48 @@
         <module>dist</module>
         <module>tests</module>
         <module>dev/measure/bench</module>
-        <module>checks</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Adds the static checks, the distribution, the slow tests and the black-box tests (*IT). -->
+      <id>full</id>
+      <modules><module>checks</module></modules>
+      <properties>
+        <test.excludedTags></test.excludedTags>
+        <skipITs>false</skipITs>
+        <checks.phase>verify</checks.phase>
+        <assemble.phase>package</assemble.phase>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs, also if it is slow. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <test.excludedTags></test.excludedTags>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A black-box test that -Dit.test names runs, on the distribution. -->
+      <id>named-black-box-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <skipITs>false</skipITs>
+        <assemble.phase>package</assemble.phase>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds everything, with the distribution and the test jars. Failsafe itself ignores -DskipTests. -->
+      <id>no-tests</id>
+      <activation><property><name>skipTests</name><value>true</value></property></activation>
+      <properties>
+        <skipITs>true</skipITs>
+        <assemble.phase>package</assemble.phase>
+      </properties>
     </profile>
     <profile>
       <!-- Builds without tests and static checks. mvn -Dquick install gives the libraries and the contract tests of core-api.
@@ -404,7 +454,7 @@
       <activation><property><name>quick</name></property></activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <assemble.phase>package</assemble.phase>
         <class-path.phase>none</class-path.phase>
         <classes.folder>quick-classes</classes.folder>
       </properties>
@@ -437,30 +487,11 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions><execution><id>environment</id><phase>none</phase></execution></executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <executions><execution><id>structure</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>de.thetaphi</groupId><artifactId>forbiddenapis</artifactId>
-            <executions>
-              <execution><id>calls</id><phase>none</phase></execution>
-              <execution><id>calls-of-tests</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions><execution><id>declared</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><id>format</id><phase>none</phase></execution></executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- Writes the report to target/site/jacoco. -->
+      <!-- Records the coverage of each module in target/jacoco.exec; dev/test/coverage merges them into one report. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -468,7 +499,6 @@
             <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
             <executions>
               <execution><id>watch</id><goals><goal>prepare-agent</goal></goals></execution>
-              <execution><id>coverage</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
             </executions>
           </plugin>
         </plugins>

@@ -26,7 +26,7 @@
         <groupId>de.thetaphi</groupId><artifactId>forbiddenapis</artifactId>
         <executions>
           <execution>
-            <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
+            <id>calls-of-the-inside</id><phase>${checks.phase}</phase><goals><goal>check</goal></goals>
             <configuration>
               <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>
             </configuration>

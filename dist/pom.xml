@@ -77,7 +77,7 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version>
         <executions>
           <execution>
-            <id>assemble</id><phase>package</phase><goals><goal>exec</goal></goals>
+            <id>assemble</id><phase>${assemble.phase}</phase><goals><goal>exec</goal></goals>
             <configuration>
               <executable>bash</executable>
               <arguments>
@@ -98,6 +98,7 @@
       <!-- Writes the two archives and the Debian package to target/packages: mvn -Dquick=dist -Dpackages -pl dist -am package -->
       <id>packages</id>
       <activation><property><name>packages</name></property></activation>
+      <properties><assemble.phase>package</assemble.phase></properties>
       <build>
         <plugins>
           <plugin>

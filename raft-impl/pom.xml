@@ -39,7 +39,7 @@
         <groupId>de.thetaphi</groupId><artifactId>forbiddenapis</artifactId>
         <executions>
           <execution>
-            <id>calls-of-the-inside</id><phase>process-classes</phase><goals><goal>check</goal></goals>
+            <id>calls-of-the-inside</id><phase>${checks.phase}</phase><goals><goal>check</goal></goals>
             <configuration>
               <includes>dev/quorate/raft/core/**</includes>
               <signaturesFiles><signaturesFile>${checks}/forbidden-core.txt</signaturesFile></signaturesFiles>

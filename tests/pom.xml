@@ -53,12 +53,6 @@
 
   <profiles>
     <profile>
-      <!-- Failsafe itself ignores -DskipTests. -->
-      <id>no-tests</id>
-      <activation><property><name>skipTests</name><value>true</value></property></activation>
-      <properties><skipITs>true</skipITs></properties>
-    </profile>
-    <profile>
       <!-- Comparisons with real etcd depend on time, so they run one after the other. -->
       <id>comparisons</id>
       <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>

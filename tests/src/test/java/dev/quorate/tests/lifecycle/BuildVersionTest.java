@@ -7,11 +7,13 @@ import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the script that gives a build its version, on sources in several states. */
+@Tag("slow")
 class BuildVersionTest {
     private static final String REPOSITORY = """
             set -e; cd "$1"; unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE
