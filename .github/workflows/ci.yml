@@ -1,0 +1,23 @@
+# This workflow is checked with actionlint, but has never run on GitHub.
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    container:
+      image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
+      options: --privileged # the fault tests create network namespaces and mounts
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: {node-version: 20}
+      - uses: mamba-org/setup-micromamba@v2 # for Java 25
+      - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run
