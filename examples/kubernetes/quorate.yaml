@@ -1,4 +1,4 @@
-# Three servers with the autopilot. docs/operators/autopilot.md explains this file, and says what of it was run.
+# Three servers with the autopilot. docs/operators/autopilot.md explains this file, and lists what is untested.
 # The ports have no TLS and no login: keep other pods away from them, or add certificates.
 apiVersion: v1
 kind: Service
