@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,8 +175,19 @@ public final class SeedCalls {
             remedy = ". A majority of the seeds has no data. Give them their directories back, or start a seed that"
                     + " has data with force-new-cluster, which loses the writes that this seed has missed. If that setting is left"
                     + " from an earlier start, restart the seed without it first";
+        } else if (survey.isComplete() && hasOnlyRemovedSeeds(survey)) {
+            remedy =
+                    ". No seed is a member any more, but a removed one has data. Give a seed its directory back. Otherwise"
+                            + " stop all instances, move their data dirs to a safe place, and restore a snapshot for one seed";
         }
         waitFor(goal + ": " + survey.describe() + remedy);
+    }
+
+    private boolean hasOnlyRemovedSeeds(SeedResponses survey) {
+        Stream<Instance> own = self.isSeed() ? Stream.of(self.now()) : Stream.of();
+        List<Stage> stages =
+                Stream.concat(own, survey.instances()).map(Instance::stage).toList();
+        return stages.contains(Stage.REJOINING) && !stages.contains(Stage.MEMBER);
     }
 
     private boolean lacksMajority(SeedResponses survey) {

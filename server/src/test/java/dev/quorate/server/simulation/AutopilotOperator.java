@@ -8,6 +8,7 @@ import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The operator of a simulated cluster. During the faults, it sets {@code force-new-cluster} on any instance at any
@@ -83,7 +84,11 @@ final class AutopilotOperator {
                             .distinct()
                             .count()
                     == 1;
-            requireReport(related ? "split brain" : "");
+            if (related && pods.stream().anyMatch(pod -> pod.process != null && pod.process.isLeader())) {
+                requireReport("split brain");
+            } else if (related) { // no history has a quorum, which is a cause too
+                requireReport("split brain", "majority of the seeds has no data", "No seed is a member", "known data");
+            }
             long kept = clusters.get(world.dice(clusters.size()));
             pods.stream().filter(pod -> pod.directory.clusterId() != kept).forEach(world::wipe);
             world.count(Kind.HISTORY_CHOSEN);
@@ -97,11 +102,12 @@ final class AutopilotOperator {
         }
     }
 
-    private void requireReport(String text) {
+    private void requireReport(String... anyOf) {
         world.rules.require(
-                pods.stream().anyMatch(pod -> text.isEmpty() || (pod.process != null && pod.process.reports(text))),
+                pods.stream()
+                        .anyMatch(pod -> pod.process != null && Stream.of(anyOf).anyMatch(pod.process::reports)),
                 "a cluster that needs an operator names the cause",
-                text);
+                (Object[]) anyOf);
     }
 
     private void discardAll() {

@@ -136,6 +136,17 @@ final class AutopilotRules implements Rules {
     /** Called when a forced recovery starts a history. */
     void forked(Data old, Data next, long appliedIndex, List<Write> kept) {
         ClusterHistory history = new ClusterHistory(next.clusterId(), cluster(old.clusterId()), appliedIndex, kept);
+        if (old.log().lastIndex() < history.lastFounderIndex) { // a torn first write has left only some founders
+            history.lastFounderIndex = old.log().lastIndex();
+            List<Long> logged = old.log().entries().stream()
+                    .map(entry -> ConfChange.decode(entry.data()).nodeId())
+                    .toList();
+            history.configurations.replaceAll((index, members) -> {
+                Map<Long, Member> known = new HashMap<>(members);
+                known.keySet().retainAll(logged);
+                return known;
+            });
+        }
         require(clusters.put(history.id, history) == null, "each instance can tell a new history from the old one");
         logs.put(next.memberId(), next);
     }
@@ -298,7 +309,7 @@ final class AutopilotRules implements Rules {
         Entry known = cluster.applied.putIfAbsent(entry.index(), entry);
         if (known != null) {
             require(known.term() == entry.term() && known.data().equals(entry.data()), ONE_HISTORY, process, entry);
-        } else if (entry.type() != EntryType.NORMAL && entry.index() > cluster.founders.size()) {
+        } else if (entry.type() != EntryType.NORMAL && entry.index() > cluster.lastFounderIndex) {
             change(cluster, entry.index(), ConfChange.decode(entry.data()));
         }
     }

@@ -28,6 +28,7 @@ final class ClusterHistory {
     final Map<Long, Long> admittedAt = new HashMap<>(); // index of the entry, by member id
     final List<Write> confirmed = new ArrayList<>();
     final NavigableMap<Long, Map<Long, Member>> configurations = new TreeMap<>(); // by the index of their entry
+    long lastFounderIndex; // the log begins with an entry for each founder
     long revision; // the highest of all responses
 
     record Write(Bytes key, long revision, Entry entry) {}
@@ -37,6 +38,7 @@ final class ClusterHistory {
         this.id = id;
         this.founders = founders;
         parent = null;
+        lastFounderIndex = founders.size();
         Map<Long, Member> first = new TreeMap<>();
         founders.forEach(founder -> first.put(founder.id(), founder));
         configurations.put(0L, first);
@@ -48,6 +50,7 @@ final class ClusterHistory {
         this.parent = parent;
         number = parent.number;
         founders = parent.founders;
+        lastFounderIndex = parent.lastFounderIndex;
         applied.putAll(parent.applied);
         applied.keySet().removeIf(index -> index > appliedIndex);
         admittedAt.putAll(parent.admittedAt);
