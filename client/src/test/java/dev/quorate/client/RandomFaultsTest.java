@@ -11,6 +11,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.client.FakeChannel.State;
 import dev.quorate.recipe.LeaseKeeper;
 import java.util.ArrayList;
@@ -36,13 +37,12 @@ class RandomFaultsTest {
     @Test
     @Tag("slow")
     void appliesNoWriteTwiceAndMissesNoEvent() {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            try {
-                new Run(seed).check();
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + seed, e);
-            }
-        }
+        TestSeed.forEach(SEEDS, seed -> new Run(seed).check());
+    }
+
+    @Test
+    void appliesNoWriteTwiceAndMissesNoEventWithOneSeed() {
+        TestSeed.forEach(1, seed -> new Run(seed).check());
     }
 
     private static final class Run {
@@ -59,7 +59,7 @@ class RandomFaultsTest {
         private final Random random;
         private long watchers;
 
-        Run(int seed) {
+        Run(long seed) {
             random = new Random(seed);
         }
 

@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.TestSeed;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -22,10 +23,19 @@ class KeyTreeTest {
     @Test
     @Tag("slow")
     void agreesWithAMapAndLeavesEarlierTreesUnchanged() {
-        Random random = new Random(28);
+        checkRandomSteps(3000);
+    }
+
+    @Test
+    void agreesWithAMapAndLeavesEarlierTreesUnchangedInAShortRun() {
+        checkRandomSteps(200);
+    }
+
+    private void checkRandomSteps(int steps) {
+        Random random = TestSeed.random();
         Map<Bytes, KeyValue> expected = new TreeMap<>();
         KeyTree tree = KeyTree.EMPTY;
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i < steps; i++) {
             Event event = event(random.nextBoolean() ? EventType.PUT : EventType.DELETE, random.nextInt(60), i);
             KeyTree next = tree.apply(event);
             assertThat(tree).containsExactlyElementsOf(expected.values());

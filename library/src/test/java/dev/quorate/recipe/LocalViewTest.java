@@ -9,6 +9,7 @@ import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.TestSeed;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,10 +164,20 @@ class LocalViewTest {
     @Test
     @Tag("slow")
     void alwaysEqualsTheStoreAtItsRevision() {
-        Random random = new Random(28);
+        assertThat(checkRandomSteps(3000)).isGreaterThan(store.revision / 2);
+    }
+
+    @Test
+    void alwaysEqualsTheStoreAtItsRevisionInAShortRun() {
+        checkRandomSteps(500);
+    }
+
+    /** Returns the last revision that the view has shown. */
+    private long checkRandomSteps(int steps) {
+        Random random = TestSeed.random();
         Map<Bytes, KeyValue> mirror = new TreeMap<>();
         long former = 0;
-        for (int step = 0; step < 3000; step++) {
+        for (int step = 0; step < steps; step++) {
             act(random);
             LocalView.State state = view.state();
             calls.forEach(call -> call.forEach(event -> FakeHistory.apply(mirror, event)));
@@ -178,11 +189,11 @@ class LocalViewTest {
                     .containsExactlyElementsOf(mirror.values());
             former = state.revision();
         }
-        assertThat(former).isGreaterThan(store.revision / 2);
         listener.complete(null);
         CompletableFuture<Void> reached = view.await(store.revision);
         store.settle();
         assertThat(reached).isCompleted();
+        return former;
     }
 
     private void act(Random random) {

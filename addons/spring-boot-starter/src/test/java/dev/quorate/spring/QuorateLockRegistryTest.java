@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.HoldLostException;
 import dev.quorate.Quorate;
+import dev.quorate.api.seed.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,13 +20,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
@@ -55,8 +57,12 @@ class QuorateLockRegistryTest {
         return (thread % 2 == 0 ? one : other).obtain(name);
     }
 
+    static LongStream seeds() {
+        return TestSeed.range(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void behavesLikeAReentrantLockForEachName(long seed) throws Exception {
         List<String> names = List.of("a", "a/b", "a%2Fb", "");
         int[] owners = new int[names.size()];
@@ -97,7 +103,7 @@ class QuorateLockRegistryTest {
         for (int i = 0; i < threads.size(); i++) {
             int thread = i;
             runs.add(threads.get(thread).submit(() -> {
-                Random random = new Random(thread);
+                Random random = new Random(TestSeed.VALUE + thread);
                 for (int step = 0; step < 100; step++) {
                     int name = random.nextInt(inside.length());
                     Lock lock = lockOf(thread, "name" + name);

@@ -11,6 +11,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.api.rpc.WatchMethods;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.transport.CallTracer;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -30,11 +31,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.Level;
 import org.slf4j.event.SubstituteLoggingEvent;
@@ -118,9 +120,13 @@ class TracerTest {
         assertThat(droppedIn(log.element())).isEqualTo(3 * Backlog.SPANS_MAX);
     }
 
+    static LongStream seeds() {
+        return TestSeed.range(5);
+    }
+
     /** Each span arrives or is counted in the log. Lines are rare, and after a loss the last one is a warning. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @MethodSource("seeds")
     void accountsForEverySpanInFewLines(long seed) {
         Random random = new Random(seed);
         long undelivered = 0;
@@ -225,7 +231,7 @@ class TracerTest {
                 KvMethods.RANGE.request().encode(RangeRequest.of(new KeyRange(key, key))),
                 WatchMethods.WATCH.request().encode(WatchCreateRequest.of(new KeyRange(key, key))),
                 Bytes.EMPTY);
-        Random random = new Random(1);
+        Random random = TestSeed.random();
         List<SpanData> spans = spansOf(CallTracer.MILLION, tracer -> {
             for (int call = 0; call < 1000; call++) {
                 CallTracer.Span span = start(tracer, methods.get(random.nextInt(methods.size())));

@@ -19,12 +19,12 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +34,7 @@ class LeasingTest {
     private static final Bytes KEY = Bytes.utf8("k0");
     private static final int CACHED_KEYS = 4;
 
-    private final long seed = Long.getLong("quorate.seed", System.identityHashCode(this));
+    private final long seed = TestSeed.VALUE;
     private final Random random = new Random(seed);
     private final DelayedUpstream network = new DelayedUpstream(random);
     private final DelayedUpstream.Link readerLink = network.new Link();
@@ -183,7 +183,6 @@ class LeasingTest {
 
     /** A response from memory arrives at once, so it must equal the stored value at that moment. */
     @Test
-    @Tag("slow")
     void neverAnswersWithAnOldValueUnderFaults() {
         int hits = 0;
         List<CompletableFuture<?>> writes = new ArrayList<>();
