@@ -52,11 +52,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Time limit of each test and life-cycle method without @Timeout. The thread dump names a test that ignores the interrupt. -->
+    <!-- Time limit of each test and life-cycle method without @Timeout. The thread dump names a test that ignores the interrupt.
+         Autodetection loads SeedReport, which adds the seed to each failure. -->
     <test.timeout>10m</test.timeout>
     <test.limits>
       junit.jupiter.execution.timeout.default = ${test.timeout}
       junit.jupiter.execution.timeout.threaddump.enabled = true
+      junit.jupiter.extensions.autodetection.enabled = true
     </test.limits>
 
     <!-- The fast tier, which the profile "full" extends. A phase of "none" leaves a step out. -->
