@@ -123,7 +123,7 @@ def commits(result: Figures, side: str = "quorate") -> str:
 
 def caption(result: Figures) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    versions = f"Quorate is at commit {commits(result)}, and etcd at version {commits(result, 'etcd')}."
+    versions = f"The run compared commit {commits(result)} of Quorate with etcd {commits(result, 'etcd')}."
     return f"Measured with {conditions(result['setup'])}\n{versions}\n{store}\n\n"
 
 
