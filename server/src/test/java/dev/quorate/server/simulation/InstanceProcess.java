@@ -414,6 +414,7 @@ final class InstanceProcess extends SimulatedProcess {
             survive();
             change.run();
             hasWritten = true;
+            directory.hadFlag &= config.cluster().forceNew(); // also if the start ends with this write
             world.stored(InstanceProcess.this);
             survive();
         }
