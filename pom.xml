@@ -430,6 +430,15 @@
       </properties>
     </profile>
     <profile>
+      <!-- The same for the tests that -Dgroups selects by their tag. -->
+      <id>named-tags</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties>
+        <test.excludedTags></test.excludedTags>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
+    </profile>
+    <profile>
       <!-- A black-box test that -Dit.test names runs, on the distribution. -->
       <id>named-black-box-tests</id>
       <activation><property><name>it.test</name></property></activation>
