@@ -61,12 +61,15 @@ public final class Conditions {
         return true;
     }
 
-    /** Pauses for up to a duration, to pace a load or to hold a fault. Never use it to wait for an event. */
+    /** Pauses for a duration, to pace a load or to hold a fault. Never use it to wait for an event. */
     public static void pause(Duration duration) {
-        LockSupport.parkNanos(duration.toNanos());
-        if (Thread.currentThread().isInterrupted()) {
-            throw new AssertionError("interrupted while waiting");
-        }
+        long start = System.nanoTime();
+        do { // an unpark that was meant for the thread's own work ends a park early
+            LockSupport.parkNanos(duration.toNanos() - (System.nanoTime() - start));
+            if (Thread.currentThread().isInterrupted()) {
+                throw new AssertionError("interrupted while waiting");
+            }
+        } while (!isOver(start, duration));
     }
 
     /**
