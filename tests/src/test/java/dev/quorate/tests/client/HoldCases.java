@@ -114,7 +114,8 @@ abstract class HoldCases extends QuorateCases {
     void aCallerThatWillNotWaitTakesNoPlaceInTheQueue() throws Exception {
         BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
         Hold hold = client.lock(name);
-        store.watch(prefix, changes::addAll);
+        // A watch "from now" on a member that lags would begin before the key of the hold.
+        store.watch(prefix, queue().get(0).revision() + 1, changes::addAll);
         assertThat(client.tryLock(name, Duration.ZERO)).isEmpty();
         assertThat(client.tryLock(name, Duration.ofNanos(1))).isEmpty();
         hold.close();
