@@ -30,7 +30,7 @@ class MovedPeerIT {
     Path work;
 
     private static String peerUrl(String name) {
-        return "http://" + name + ".invalid:2380";
+        return "http://" + name + ".invalid:" + Member.PEER_PORT;
     }
 
     @ParameterizedTest

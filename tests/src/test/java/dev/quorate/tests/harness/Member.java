@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Member {
     // The same for all members, so that two clusters on the same addresses get the same ids.
     private static final int CLIENT_PORT = FreePort.next();
-    private static final int PEER_PORT = FreePort.next();
+    public static final int PEER_PORT = FreePort.next();
 
     private final String name;
     private Path program;
