@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
     private @Nullable ResponseFrames responses;
     private int lastStreamId;
     private boolean servedPages;
+    private boolean gotSettings;
 
     /**
      * Creates the calls of a connection.
@@ -163,7 +166,25 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
         if (responses != null) {
             responses.settingsChanged();
         }
+        if (gotSettings && settings.headerTableSize() != null) {
+            dropHeaderTable();
+        }
+        gotSettings = true;
         super.onSettingsRead(current, settings);
+    }
+
+    /**
+     * Leaves Netty's encoder with one size of its dynamic table to announce, 0. It would announce each size since its
+     * last headers, and a client must close the connection at one that exceeds its newest limit. No limit is below 0.
+     *
+     * <p>Source: RFC 7541, sections 4.2 and 6.3.
+     */
+    private void dropHeaderTable() throws Http2Exception {
+        Http2HeadersEncoder.Configuration table =
+                http2.encoder().configuration().headersConfiguration();
+        table.maxHeaderTableSize(1); // only a change is announced
+        ((Http2HeadersEncoder) table).encodeHeaders(0, EmptyHttp2Headers.INSTANCE, Unpooled.buffer());
+        table.maxHeaderTableSize(0);
     }
 
     /** The decoder calls this variant for all headers, with or without a priority. */

@@ -221,6 +221,52 @@ class DirectCallTest {
         }
     }
 
+    /** A header block may announce no table that is larger than the last of the settings. */
+    @ParameterizedTest
+    @CsvSource({"2048, 0", "1000, 500", "0, 4096", "0, 0"})
+    void followsTwoSizesOfTheHeaderTableWithoutHeadersBetweenThem(int first, int second) throws Exception {
+        member.when("Kv.put", arguments -> CompletableFuture.failedFuture(EtcdError.KEY_NOT_FOUND.exception()));
+        StrictClient strict = new StrictClient();
+        for (int stream = 1; stream < 9; stream += 2) {
+            if (stream % 4 == 1) {
+                strict.changeSettings(first, 1000);
+                strict.changeSettings(second, 1000);
+            }
+            strict.start(stream, 9, new Random(1));
+            while (!strict.calls.isEmpty()) {
+                strict.read();
+            }
+        }
+    }
+
+    @Test
+    void followsTheSizeOfTheHeaderTableInTrailersThatTheSameSettingsRelease() throws Exception {
+        DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
+        writeSettings(4096, 0);
+        client.call(1, headers(Route.DIRECT));
+        client.flush();
+        unanswered.take().complete(new PutResponse(HEADER, null));
+        assertThat(nextHeaders(decoder).status()).hasToString("200");
+
+        writeSettings(1000, 0);
+        writeSettings(500, 1000);
+        decoder.maxHeaderTableSize(500);
+
+        assertThat(nextHeaders(decoder).get("grpc-status")).hasToString("0");
+    }
+
+    private Http2Headers nextHeaders(DefaultHttp2HeadersDecoder decoder) throws IOException, Http2Exception {
+        Frame frame = client.next(Http2FrameTypes.HEADERS);
+        return decoder.decodeHeaders(frame.stream(), Unpooled.wrappedBuffer(frame.payload()));
+    }
+
+    private void writeSettings(int tableBytes, int windowBytes) throws IOException {
+        ByteBuffer settings = ByteBuffer.allocate(12);
+        settings.putChar(Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE).putInt(tableBytes);
+        settings.putChar(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE).putInt(windowBytes);
+        client.write(Http2FrameTypes.SETTINGS, 0, 0, settings.array());
+    }
+
     private static final class Call {
         final ByteArrayOutputStream data = new ByteArrayOutputStream();
         int size;
@@ -265,10 +311,7 @@ class DirectCallTest {
 
         void changeSettings(int tableBytes, int windowBytes) throws IOException, Http2Exception {
             unconfirmed.add(new int[] {tableBytes, windowBytes});
-            ByteBuffer settings = ByteBuffer.allocate(12);
-            settings.putChar(Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE).putInt(tableBytes);
-            settings.putChar(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE).putInt(windowBytes);
-            client.write(Http2FrameTypes.SETTINGS, 0, 0, settings.array());
+            writeSettings(tableBytes, windowBytes);
             while (!unconfirmed.isEmpty()) {
                 read();
             }
