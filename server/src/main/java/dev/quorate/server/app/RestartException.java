@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.app;
+
+import java.io.Serial;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/** Failure of a member whose autopilot goes on at the next startup. Its owner closes it, and starts it again. */
+@API(status = API.Status.INTERNAL)
+public final class RestartException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    /** Creates the exception. The message says what the next startup does. */
+    public RestartException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}
