@@ -144,7 +144,7 @@ final class BackupFolder {
     }
 
     private void checkSpace(long neededBytes) throws IOException {
-        long free = Files.getFileStore(folder).getUsableSpace();
+        long free = DurableFiles.freeBytes(folder);
         if (free < neededBytes + FREE_BYTES_MIN) {
             throw new IOException("not enough space in " + folder + ": " + free + " bytes are free, the backup needs "
                     + neededBytes + " and leaves " + FREE_BYTES_MIN + " free");

@@ -48,7 +48,7 @@ public final class KeyIndexFile implements IndexFile {
     @Override
     public void replace(long expectedBytes, Content content) throws IOException {
         try {
-            if (Files.getFileStore(member).getUsableSpace() < expectedBytes + SPARE_BYTES) {
+            if (DurableFiles.freeBytes(member) < expectedBytes + SPARE_BYTES) {
                 throw new IOException("the disk of " + member + " is nearly full");
             }
             DurableFiles.write(file, content::writeTo);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
+import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.node.LogLimits;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
@@ -27,8 +27,7 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
 
     /** Returns the volume of a directory. Its reserve, if any, is a quarter of its size, at most 1 GiB. */
     public static Volume of(Path directory, boolean reserves) {
-        boolean local = directory.getFileSystem().equals(FileSystems.getDefault());
-        long total = local ? directory.toFile().getTotalSpace() : 0;
+        long total = DurableFiles.totalBytes(directory);
         if (total > 0) {
             return new Volume(
                     reserves ? Math.min(total / 4, RESERVE_BYTES_MAX) : 0, directory.toFile()::getUsableSpace);

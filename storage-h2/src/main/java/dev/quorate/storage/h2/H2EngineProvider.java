@@ -9,7 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
-import java.io.File;
+import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -68,12 +68,7 @@ public final class H2EngineProvider implements StorageEngineProvider {
     public StorageEngine open(Path directory, List<Bucket> buckets, EngineContext context) {
         H2Limits limits = H2Limits.of(context.memory());
         context.memory().share(MemoryBudget.Use.CACHES).take(limits.totalBytes());
-        return open(SCHEMES, directory, buckets, false, limits, () -> freeBytes(directory));
-    }
-
-    private static long freeBytes(Path directory) {
-        File folder = new File(directory.toString());
-        return folder.getTotalSpace() > 0 ? folder.getUsableSpace() : Long.MAX_VALUE;
+        return open(SCHEMES, directory, buckets, false, limits, () -> DurableFiles.freeBytes(directory));
     }
 
     @Override

@@ -4,7 +4,9 @@ package dev.quorate.storage.rocksdb;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.EnvOptions;
@@ -32,7 +34,7 @@ final class SortedTables {
     }
 
     /** Adds all rows of a cursor, and returns the length of their keys and values. */
-    long add(Bucket bucket, Cursor rows) throws RocksDBException {
+    long add(Bucket bucket, Cursor rows) throws RocksDBException, IOException {
         try (EnvOptions writing = new EnvOptions().setBytesPerSync(options.bytesPerSync());
                 IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
             boolean more = rows.next();
@@ -46,10 +48,23 @@ final class SortedTables {
                     }
                     table.finish();
                 }
-                db.ingestExternalFile(List.of(file), moving);
+                ingest(moving);
             }
         }
+        Files.deleteIfExists(Path.of(file)); // left by a copy
         return rowBytes;
+    }
+
+    /** RocksDB moves a table by a hard link, and copies it instead only after some of the errors that refuse links. */
+    private void ingest(IngestExternalFileOptions moving) throws RocksDBException {
+        try {
+            db.ingestExternalFile(List.of(file), moving);
+        } catch (RocksDBException e) {
+            if (!moving.moveFiles()) {
+                throw e;
+            }
+            db.ingestExternalFile(List.of(file), moving.setMoveFiles(false)); // reports errors that are not about links
+        }
     }
 
     private void put(SstFileWriter table, Bucket bucket, Bytes key, Bytes value) throws RocksDBException {

@@ -11,6 +11,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -152,6 +153,19 @@ public final class DurableFiles {
         }
         syncParent(target);
         return true;
+    }
+
+    /** Returns the size of the file system of a directory; 0 if it reports none, as ramfs and some FUSE mounts do. */
+    public static long totalBytes(Path directory) {
+        // A FileStore needs the mount table, which a chroot may lack.
+        return directory.getFileSystem().equals(FileSystems.getDefault())
+                ? directory.toFile().getTotalSpace()
+                : 0;
+    }
+
+    /** Returns the space that is left in a directory; {@link Long#MAX_VALUE} if its file system reports no size. */
+    public static long freeBytes(Path directory) {
+        return totalBytes(directory) > 0 ? directory.toFile().getUsableSpace() : Long.MAX_VALUE;
     }
 
     /** Creates a hard link. Returns false if the file system refuses it. */
