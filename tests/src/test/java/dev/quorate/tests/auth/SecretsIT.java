@@ -60,6 +60,7 @@ class SecretsIT {
                 "--discovery-password=" + UNUSED,
                 "--discovery-password",
                 UNUSED,
+                "--discovery-user=name:" + UNUSED,
                 "--auth-token=" + (tokens.equals("jwt") ? "jwt,sign-method=HS256,priv-key=" + key : tokens));
         Map<String, String> places = new LinkedHashMap<>();
         List<String> secrets =
@@ -67,7 +68,8 @@ class SecretsIT {
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags);
                 Connection connection = new Connection(server.endpoint())) {
             secrets.addAll(useSecrets(new LoginClient(connection)));
-            places.put("metrics", metrics(server));
+            places.put("metrics", page(server, "/metrics"));
+            places.put("variables", page(server, "/debug/vars"));
         }
         places.put("log", Files.readString(work.resolve("log")));
         places.put("audit log", Files.readString(audit));
@@ -75,6 +77,7 @@ class SecretsIT {
         assertThat(places.get("log")).contains("\"level\":\"debug\"");
         assertThat(places.get("audit log")).contains("Authenticate", "UserChangePassword", "denied");
         assertThat(places.get("metrics")).contains("quorate_auth_password_checks_total");
+        assertThat(places.get("variables")).contains("--discovery-password=***");
         assertThat(secrets).hasSizeGreaterThan(10);
         places.forEach((place, text) -> {
             for (String secret : secrets) {
@@ -117,8 +120,8 @@ class SecretsIT {
         responses.add(result.text());
     }
 
-    private static String metrics(ServerProcess server) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/metrics"))
+    private static String page(ServerProcess server, String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + path))
                 .build();
         return HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofString())

@@ -5,6 +5,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.text.JsonWriter;
+import dev.quorate.api.text.SecretFlags;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
@@ -16,10 +17,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The page {@code /debug/vars}, with the variables of etcd that a JVM has too. Thread-safe. */
 final class DebugVars {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final String SERVER_CLASS = "dev.quorate.dist.Main";
 
     private final Maintenance maintenance;
 
@@ -38,7 +41,17 @@ final class DebugVars {
     }
 
     private static String commandLine() {
-        return arguments().stream().map(JsonWriter::quote).collect(Collectors.joining(",", "[", "]"));
+        return withoutSecrets(arguments()).map(JsonWriter::quote).collect(Collectors.joining(",", "[", "]"));
+    }
+
+    /**
+     * Returns the executable and the server's flags. The page needs no login, and the secrets among the options of the
+     * JVM or the arguments of an embedding program cannot be recognized.
+     */
+    static Stream<String> withoutSecrets(List<String> words) {
+        int main = words.indexOf(SERVER_CLASS);
+        List<String> flags = main < 0 ? List.of() : words.subList(main + 1, words.size());
+        return Stream.concat(words.stream().limit(1), SecretFlags.redact(flags).stream());
     }
 
     /** Reads {@code /proc} if there is one, because {@link ProcessHandle} omits long command lines. */

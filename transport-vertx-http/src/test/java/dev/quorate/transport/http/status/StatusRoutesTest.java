@@ -235,6 +235,25 @@ class StatusRoutesTest {
     }
 
     @Test
+    void showsOnlyTheExecutableOfAnEmbeddingProgram() {
+        assertThat(body(get("/debug/vars"))).containsPattern("\"cmdline\": \\[\"[^\"]*\"],");
+    }
+
+    @Test
+    void redactsTheSecretFlagsOfTheServerAndOmitsTheOptionsOfTheJvm() {
+        String line = "java -Djavax.net.ssl.keyStorePassword=s -cp server.jar dev.quorate.dist.Main --name=a"
+                + " --discovery-password=s=s -discovery-password s --discovery-user u:s --discovery-token=s"
+                + " --discovery=http://d/s --discovery-proxy http://u:s@p --initial-cluster-token=s"
+                + " --discovery-srv=example.org --discovery-password";
+
+        assertThat(String.join(
+                        " ", DebugVars.withoutSecrets(List.of(line.split(" "))).toList()))
+                .isEqualTo("java --name=a --discovery-password=*** -discovery-password *** --discovery-user ***"
+                        + " --discovery-token=*** --discovery=*** --discovery-proxy *** --initial-cluster-token=***"
+                        + " --discovery-srv=example.org --discovery-password");
+    }
+
+    @Test
     void returnsVariablesOfTheProcess() {
         Page page = get("/debug/vars");
 

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apiguardian.api.API;
+
+/** Redacts the secrets in the server's command line. */
+@API(status = API.Status.INTERNAL)
+public final class SecretFlags {
+    /**
+     * A discovery user may be {@code name:password}, the URL of the v2 discovery service ends with its token, and that
+     * of a proxy may contain a password.
+     */
+    private static final Pattern SECRET =
+            Pattern.compile("--?(discovery(-password|-user|-token|-proxy)?|initial-cluster-token)");
+
+    private static final String HIDDEN = "***";
+
+    private SecretFlags() {}
+
+    /** Returns the arguments with asterisks in place of each secret value. */
+    public static List<String> redact(List<String> arguments) {
+        List<String> shown = new ArrayList<>(arguments);
+        for (int i = 0; i < arguments.size(); i++) {
+            String[] flag = shown.get(i).split("=", 2);
+            if (!SECRET.matcher(flag[0]).matches()) {
+                continue;
+            }
+            if (flag.length == 2) {
+                shown.set(i, flag[0] + "=" + HIDDEN);
+            } else if (i + 1 < arguments.size()) {
+                shown.set(i + 1, HIDDEN);
+            }
+        }
+        return shown;
+    }
+}
