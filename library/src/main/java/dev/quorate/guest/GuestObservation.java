@@ -53,7 +53,7 @@ final class GuestObservation implements Elections.Observer, Elections.Observatio
     @Override
     public void onEnd(Throwable cause) {
         if (detach()) {
-            Throwable reason = calls.isStopped() ? EtcdError.STOPPED.exception() : cause;
+            Throwable reason = calls.isStopped() ? calls.failure() : cause;
             callbacks.execute(() -> reportEnd(reason));
         }
     }
@@ -78,6 +78,6 @@ final class GuestObservation implements Elections.Observer, Elections.Observatio
 
     @Override
     public void stop() {
-        onEnd(EtcdError.STOPPED.exception());
+        onEnd(calls.failure());
     }
 }

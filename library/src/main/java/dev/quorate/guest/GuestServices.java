@@ -18,8 +18,11 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
@@ -40,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class GuestServices {
-    private final OpenCalls calls = new OpenCalls();
+    private final OpenCalls calls;
     private final CallbackThreads ownThreads = new CallbackThreads();
     private final Executor executor;
     private final Services services;
@@ -58,6 +61,7 @@ public final class GuestServices {
 
     /** Wraps services whose owner receives each {@link Error} in a subscription, on a thread of the executor. */
     public GuestServices(Services direct, @Nullable Executor chosen, Consumer<Error> onError) {
+        calls = new OpenCalls(ConcurrentHashMap.newKeySet());
         Executor preferred = chosen == null ? ownThreads : new ChosenExecutor(chosen, ownThreads);
         executor = task -> {
             Runnable guarded = () -> {
@@ -74,6 +78,13 @@ public final class GuestServices {
         services = (Services) wrap(Services.class, direct);
     }
 
+    /** Wraps services for the recipes, whose callbacks may run on the threads of a member. */
+    GuestServices(Services direct) {
+        calls = new OpenCalls(Collections.synchronizedSet(new LinkedHashSet<>())); // a simulation needs a fixed order
+        executor = Runnable::run;
+        services = (Services) wrap(Services.class, direct);
+    }
+
     public Services services() {
         return services;
     }
@@ -85,7 +96,12 @@ public final class GuestServices {
 
     /** Ends all futures and streams, and the idle threads. Call it before the direct services close. Idempotent. */
     public void stop() {
-        calls.stop();
+        stop(EtcdError.STOPPED.exception());
+    }
+
+    /** Like {@link #stop()}, with another error. */
+    void stop(EtcdException cause) {
+        calls.stop(cause);
         ownThreads.release();
     }
 
@@ -131,7 +147,7 @@ public final class GuestServices {
             try {
                 return method.invoke(target, arguments);
             } catch (InvocationTargetException e) {
-                throw calls.isStopped() ? EtcdError.STOPPED.exception() : Objects.requireNonNullElse(e.getCause(), e);
+                throw calls.isStopped() ? calls.failure() : Objects.requireNonNullElse(e.getCause(), e);
             }
         }
 
@@ -143,7 +159,7 @@ public final class GuestServices {
                 return CompletableFuture.failedFuture(e);
             }
             if (source == null) {
-                return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
+                return CompletableFuture.failedFuture(calls.failure());
             }
             Pending pending = new Pending(target, source);
             if (source.isDone()) {
@@ -155,12 +171,12 @@ public final class GuestServices {
         }
     }
 
-    private static boolean isPort(Class<?> type) {
+    static boolean isPort(Class<?> type) {
         return type.isInterface() && type.getPackageName().equals(Services.class.getPackageName());
     }
 
-    private static Object throwStopped() {
-        throw EtcdError.STOPPED.exception();
+    private Object throwStopped() {
+        throw calls.failure();
     }
 
     private OpenCalls.Call track(OpenCalls.Call call) {
@@ -213,7 +229,7 @@ public final class GuestServices {
 
         void deliver(@Nullable Object value, @Nullable Throwable failure) {
             if (failure != null) {
-                result.completeExceptionally(calls.isStopped() ? EtcdError.STOPPED.exception() : failure);
+                result.completeExceptionally(calls.isStopped() ? calls.failure() : failure);
                 return;
             }
             Object wrapped = value;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,9 +24,9 @@ final class GuestSnapshotStream implements SnapshotStream, OpenCalls.Call {
             if (!calls.isStopped()) {
                 return source.next();
             }
-            throw EtcdError.STOPPED.exception();
+            throw calls.failure();
         } catch (RuntimeException e) {
-            throw calls.isStopped() ? EtcdError.STOPPED.exception() : e;
+            throw calls.isStopped() ? calls.failure() : e;
         } finally {
             reading.unlock();
             if (calls.isStopped()) {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.recipe.Transients;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Queue;
@@ -135,7 +135,8 @@ final class GuestWatchStream implements WatchStream, OpenCalls.Call {
     }
 
     private void addCancellation(long id, boolean created) {
-        cancellations.add(new WatchResponse(
-                ResponseHeader.ofRevision(0), id, created, true, 0, EtcdError.STOPPED.text(), false, Events.EMPTY));
+        String reason = Transients.cancelReasonOf(calls.failure());
+        cancellations.add(
+                new WatchResponse(ResponseHeader.ofRevision(0), id, created, true, 0, reason, false, Events.EMPTY));
     }
 }

@@ -1,19 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The futures and streams that have not ended. Thread-safe. */
 final class OpenCalls {
     /** A future or a stream. */
     interface Call {
-        /** Ends it with "server stopped". May be called twice. */
+        /** Ends it with the {@linkplain OpenCalls#failure failure}. May be called twice. */
         void stop();
     }
 
-    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+    private final Set<Call> calls;
+    private volatile EtcdException failure = EtcdError.STOPPED.exception();
     private volatile boolean stopped;
+
+    /** Keeps the calls in a thread-safe set, and stops them in its order. */
+    OpenCalls(Set<Call> calls) {
+        this.calls = calls;
+    }
 
     /** Adds a call, and stops it if it comes too late. */
     void add(Call call) {
@@ -31,8 +39,14 @@ final class OpenCalls {
         return stopped;
     }
 
-    void stop() {
+    /** Returns the error with which calls end after the stop. */
+    EtcdException failure() {
+        return failure;
+    }
+
+    void stop(EtcdException cause) {
+        failure = cause;
         stopped = true;
-        calls.forEach(Call::stop);
+        List.copyOf(calls).forEach(Call::stop);
     }
 }

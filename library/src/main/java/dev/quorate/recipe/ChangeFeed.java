@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A watch that delivers each change of a range once and in order, or ends with the reason why it cannot. Thread-safe.
  *
  * <p>A remote {@link WatchStream} resumes across connections by itself. This class creates the watcher again only if
- * the stream cancels it for a transient reason. After either, it delivers nothing until it has checked that a remote
- * store still has the {@linkplain HistoryMark history}. A proxy hides its own resumptions, so silence and progress to
- * an earlier revision start that check too.
+ * the stream cancels it for a transient reason. After either, it delivers nothing until it has checked that the store
+ * still has the {@linkplain HistoryMark history}. A proxy hides its own resumptions, so silence and progress to an
+ * earlier revision start that check too.
  */
 @API(status = API.Status.INTERNAL)
 public final class ChangeFeed implements AutoCloseable {
@@ -76,7 +76,7 @@ public final class ChangeFeed implements AutoCloseable {
         /** Called when the member has confirmed that it has no further change. */
         void onCurrent();
 
-        /** Called if the store is a member of this program, whose history cannot be replaced. */
+        /** Called if the store is a member of this program, whose history cannot be replaced under an open watcher. */
         void onEmbedded();
     }
 
@@ -184,7 +184,7 @@ public final class ChangeFeed implements AutoCloseable {
         }
         if (mark == null) {
             mark = new HistoryMark(header.clusterId(), Math.min(header.revision(), nextRevision - 1), null);
-        } else if (remote) {
+        } else if (remote || failures > 0) { // an embedded member may have joined a restored cluster meanwhile
             check(0);
         }
         if (nextRevision <= wantedRevision) {
@@ -208,7 +208,9 @@ public final class ChangeFeed implements AutoCloseable {
                     } else if (failure == null) {
                         log.succeeded();
                         resume();
-                    } else if (Transients.ofCheck(failure)) {
+                    } else if (remote
+                            ? Transients.ofCheck(failure)
+                            : Transients.ofWatch(EtcdException.causeOf(failure))) {
                         log.failed(failure);
                         retry = scheduler.schedule(
                                 () -> steps.execute(() -> check(attempts + 1)), Transients.watchPauseNanos(attempts));

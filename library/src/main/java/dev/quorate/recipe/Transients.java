@@ -30,6 +30,8 @@ public final class Transients {
     private static final long WATCH_PAUSE_NANOS = 20_000_000;
     private static final long RECIPE_PAUSE_NANOS = 50_000_000;
     private static final int DOUBLINGS_MAX = 5;
+    private static final String UNAVAILABLE_PREFIX = "rpc error: code = Unavailable ";
+    private static final String STOPPED_PREFIX = EtcdError.STOPPED.text() + "; ";
 
     private Transients() {}
 
@@ -76,8 +78,19 @@ public final class Transients {
         return EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(failure.getMessage());
     }
 
+    /** Returns the reason for a watcher that ends with {@code UNAVAILABLE}, as {@link #ofCancelReason} reads it. */
+    public static String cancelReasonOf(EtcdException failure) {
+        if (!failure.is(EtcdError.STOPPED)) {
+            return UNAVAILABLE_PREFIX + "desc = " + failure.getMessage();
+        }
+        return failure.reason().isEmpty() ? EtcdError.STOPPED.text() : STOPPED_PREFIX + failure.reason();
+    }
+
     /** Returns the failure that the reason of a canceled watcher names, with or without the prefix of grpc-go. */
     static EtcdException ofCancelReason(String reason) {
+        if (reason.startsWith(STOPPED_PREFIX)) {
+            return EtcdError.STOPPED.exception().refused(reason.substring(STOPPED_PREFIX.length()));
+        }
         for (EtcdError error : EtcdError.values()) {
             if (reason.equals(error.text()) || reason.endsWith(" desc = " + error.text())) {
                 return error.exception();
@@ -86,10 +99,7 @@ public final class Transients {
         return reason.isEmpty()
                 ? EtcdError.WATCH_CANCELED.exception()
                 : new EtcdException(
-                        reason.startsWith("rpc error: code = Unavailable ")
-                                ? StatusCode.UNAVAILABLE
-                                : StatusCode.UNKNOWN,
-                        reason);
+                        reason.startsWith(UNAVAILABLE_PREFIX) ? StatusCode.UNAVAILABLE : StatusCode.UNKNOWN, reason);
     }
 
     /** Returns the pause of a watch or view after a number of earlier attempts: 20 ms, doubling up to 640 ms. */

@@ -197,6 +197,29 @@ class ChangeFeedTest {
     }
 
     @Test
+    void endsIfItsEmbeddedMemberHasJoinedAnotherHistory() {
+        store.write("a1");
+        store.write("a2");
+        ChangeFeed feed = start(2);
+        store.settle();
+        store.watchers.get(0).end(EtcdError.NO_LEADER.text());
+        store.restore(2);
+        assertReplaced(feed, "no longer has revision 3");
+    }
+
+    @Test
+    void endsIfItsEmbeddedMemberStopsDuringTheCheck() {
+        ChangeFeed feed = start(0);
+        store.settle();
+        store.watchers.get(0).end(EtcdError.NO_LEADER.text());
+        store.pass(100);
+        store.watchers.get(0).serve(0);
+        store.pages.remove().response().completeExceptionally(EtcdError.STOPPED.exception());
+        assertThat(causeOf(feed.ended())).hasMessage(EtcdError.STOPPED.text());
+        assertThat(store.isIdle()).isTrue();
+    }
+
+    @Test
     void noticesARestoreBehindAProxyByItsSilence() {
         ChangeFeed feed = startRemote("a2");
         store.restore(2);

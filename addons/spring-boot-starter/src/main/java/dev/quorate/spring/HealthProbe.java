@@ -33,10 +33,11 @@ final class HealthProbe {
             if (!(e.getCause() instanceof EtcdException refusal)) {
                 return Optional.of(String.valueOf(e.getCause()));
             }
+            String reason = refusal.reason().isEmpty() ? "" : "; " + refusal.reason();
             // The user need not be allowed to read the key. The store checks that after it has asked the leader.
             return refusal.is(EtcdError.PERMISSION_DENIED)
                     ? Optional.empty()
-                    : Optional.of(refusal.code() + ": " + refusal.getMessage());
+                    : Optional.of(refusal.code() + ": " + refusal.getMessage() + reason);
         } catch (TimeoutException e) {
             return Optional.of("no answer in " + LIMIT_SECONDS + " s: the store has no leader, or cannot be reached");
         } catch (InterruptedException e) {

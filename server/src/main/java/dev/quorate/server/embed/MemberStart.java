@@ -18,6 +18,8 @@ import java.util.function.Function;
  * caller closes no file.
  */
 final class MemberStart {
+    static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+
     private final StartWaits waits = new StartWaits();
     private final CompletableFuture<RunningMember> launched;
 
@@ -72,8 +74,13 @@ final class MemberStart {
         }
     }
 
-    /** Waits for work on the disk, but not for other machines. */
-    private void abandon() {
+    /** Returns what the start waits for. */
+    String awaited() {
+        return waits.awaited().isEmpty() ? "a majority of the members" : waits.awaited();
+    }
+
+    /** Closes the member, from any thread. Waits for work on the disk, but not for other machines. */
+    void abandon() {
         waits.abandon();
         if (launched.handle((member, failure) -> failure == null).join()) {
             launched.join().close();

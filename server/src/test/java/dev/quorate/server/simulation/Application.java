@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
+import dev.quorate.guest.ReplaceableServices;
 import dev.quorate.recipe.Claims;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A program that uses recipes, with the remote client or with the services of a member that it embeds. */
 final class Application {
+    private static final EtcdException RESTARTING = new EtcdException(StatusCode.UNAVAILABLE, "the member restarts");
+
     final String name;
     final ServerWorld world;
     final Tally tally;
@@ -23,6 +28,8 @@ final class Application {
     final Claims claims;
     final List<SimulatedChannel> channels = new ArrayList<>();
     final List<Use> uses = new ArrayList<>();
+    private Runnable follower = () -> {};
+    private @Nullable ServerProcess attached;
 
     /** Starts a remote client of all members. */
     Application(String name, ServerWorld world, Tally tally, List<ServerMember> members) {
@@ -54,6 +61,38 @@ final class Application {
         services = member.services();
     }
 
+    /** Starts a program that outlives its member, as one does whose store restarts the member. */
+    Application(String name, ServerWorld world, Tally tally, ServerMember member) {
+        this.name = name;
+        this.world = world;
+        this.tally = tally;
+        process = new ClientProcess(world);
+        claims = newClaims();
+        ReplaceableServices replaceable = new ReplaceableServices();
+        services = replaceable.services();
+        replaceable.detach(RESTARTING, "");
+        follower = () -> follow(member.life(), replaceable);
+    }
+
+    /** A pause of the member counts as a restart too, since this process does not pause with it. */
+    private void follow(@Nullable ServerProcess life, ReplaceableServices replaceable) {
+        if (attached != null && !attached.isUp()) {
+            attached = null;
+            replaceable.detach(RESTARTING, "");
+            tally.count(Tally.Kind.EMBEDDED_RESTART);
+        }
+        if (attached == null && life != null && life.isUp()) {
+            attached = life;
+            replaceable.attach(life.services());
+        }
+    }
+
+    /** Returns whether the program can run. Called before each of its tasks. */
+    boolean prepare() {
+        follower.run();
+        return process.isRunning();
+    }
+
     private Claims newClaims() {
         return new Claims(process, 2L + world.dice(4));
     }
@@ -68,7 +107,7 @@ final class Application {
         for (SimulatedChannel channel : channels) {
             busy |= channel.deliver();
         }
-        for (int i = 0; i < 10 && process.runOne(); i++) {
+        for (int i = 0; i < 10 && prepare() && process.runOne(); i++) {
             busy = true;
         }
         return busy;

@@ -48,7 +48,7 @@ final class Applications {
             Application app = running.get(world.dice(running.size()));
             if (dice > 60) {
                 fault(app);
-            } else if (app.process.isRunning()) {
+            } else if (app.prepare()) {
                 app.process.run(() -> act(app));
             }
         }
@@ -56,12 +56,17 @@ final class Applications {
     }
 
     private void start() {
-        ServerProcess member = members.get(world.dice(members.size())).life();
+        ServerMember host = members.get(world.dice(members.size()));
+        ServerProcess member = host.life();
         started++;
-        running.add(
-                member != null && member.isUp() && world.dice(3) == 0
-                        ? new Application("embedded" + started, tally, member)
-                        : new Application("remote" + started, world, tally, members));
+        int dice = world.dice(9);
+        if (dice < 3 && member != null && member.isUp()) {
+            running.add(new Application("embedded" + started, tally, member));
+        } else if (dice == 3 || dice == 4) {
+            running.add(new Application("restarting" + started, world, tally, host));
+        } else {
+            running.add(new Application("remote" + started, world, tally, members));
+        }
     }
 
     private void act(Application app) {
