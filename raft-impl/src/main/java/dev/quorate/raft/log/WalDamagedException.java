@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.log;
 
+import dev.quorate.api.storage.ChecksumException;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
-/** Thrown when a log is corrupt. The log was not modified. */
+/**
+ * Thrown when a log is corrupt. The log was not modified. The cause is a {@link ChecksumException} if a record is
+ * garbled, but not if a file is missing, cut short, foreign or of an unknown format.
+ */
 @API(status = API.Status.INTERNAL)
 public final class WalDamagedException extends RuntimeException {
     /** Advice for the operator of a member whose log is damaged. */
@@ -20,6 +25,10 @@ public final class WalDamagedException extends RuntimeException {
      * @param what description of the damage
      */
     public WalDamagedException(String file, long offset, String what) {
-        super("the log is corrupt: file " + file + ", offset " + offset + ": " + what + ". " + REMEDY);
+        this(file, offset, what, null);
+    }
+
+    WalDamagedException(String file, long offset, String what, @Nullable ChecksumException cause) {
+        super("the log is corrupt: file " + file + ", offset " + offset + ": " + what + ". " + REMEDY, cause);
     }
 }

@@ -4,6 +4,7 @@ package dev.quorate.raft.log;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
@@ -48,6 +49,7 @@ final class WalReader {
     private long validEnd;
     private long dataEnd;
     private boolean endsWithPadding;
+    private boolean crcMatched; // of the record that was read last
 
     private WalReader(String name, Consumer<Entry> onEntry, Consumer<SnapshotMark> onSnapshot) {
         this.name = name;
@@ -77,12 +79,14 @@ final class WalReader {
     private void readRecords(FileWindow file, boolean last) throws IOException {
         String error = "zeroes instead of a record";
         boolean interrupted = true; // whether a crash during a write explains the error
+        boolean garbled = true; // false if bytes are missing, or if the record is intact and not understood
         while (validEnd + 8 <= file.size() && file.littleEndian(validEnd) != 0) {
             long head = file.littleEndian(validEnd);
             long length = head & 0x00FF_FFFF_FFFF_FFFFL;
             long start = validEnd + 8;
             long end = start + length + (head < 0 ? (head >>> 56) & 7 : 0);
             String problem;
+            crcMatched = false;
             if ((length > FileWindow.BYTES || end > file.size()) && !isLength(file, start, length)) {
                 problem = "a record has the invalid length " + length;
                 end = start + HEADER_BYTES;
@@ -94,13 +98,16 @@ final class WalReader {
             if (problem != null) {
                 error = problem;
                 interrupted = end > file.size() || hasZeroSector(file, end);
+                garbled = end <= file.size() && !crcMatched;
                 break;
             }
             validEnd = end;
         }
         dataEnd = file.dataEnd(validEnd);
         if (dataEnd > validEnd && (!last || !interrupted || laterBatchFollows(file))) {
-            throw new WalDamagedException(name, validEnd, error);
+            boolean knownFormat = validEnd > 0 || laterBatchFollows(file);
+            boolean proven = garbled && knownFormat && validEnd + 8 <= file.size();
+            throw new WalDamagedException(name, validEnd, error, proven ? new ChecksumException(error, null) : null);
         }
     }
 
@@ -153,6 +160,7 @@ final class WalReader {
                         Locale.ROOT, "CRC mismatch: the record has %08x, its data %08x", sum, next.value());
             }
             crc = next;
+            crcMatched = true;
             endsWithPadding = false;
             hasCrc = true;
             return readContent((int) type, content);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
@@ -66,7 +67,8 @@ class WalCutTest {
         disk.truncate(name, size);
         assertThatThrownBy(this::read, "cut at %d", size)
                 .isInstanceOf(WalDamagedException.class)
-                .hasMessageContainingAll(name, "cut short", "Replace this member");
+                .hasMessageContainingAll(name, "cut short", "Replace this member")
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     private void assertContinues(long lastIndex) throws IOException {

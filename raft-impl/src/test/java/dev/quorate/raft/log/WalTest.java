@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
@@ -187,8 +189,53 @@ class WalTest {
         assertThatThrownBy(this::reopen)
                 .isInstanceOf(WalDamagedException.class)
                 .hasMessageContaining(String.valueOf(file.getFileName()))
-                .hasMessageContaining("offset 4096");
+                .hasMessageContaining("offset 4096")
+                .matches(ChecksumException::isIn)
+                .matches(e -> FailureText.of(e).equals(e.getMessage()));
         assertThat(Files.readAllBytes(file)).isEqualTo(data);
+    }
+
+    @Test
+    void reportsFlippedBitsAsChecksumFailures() throws IOException {
+        try (Wal wal = Wal.create(options(), 7, 8)) {
+            wal.append(entries(1, 3), new HardState(2, 7, 2));
+            wal.append(entries(4, 3), new HardState(2, 7, 5));
+        }
+        Path file = segments().get(0);
+        byte[] whole = Files.readAllBytes(file);
+        for (int at : new int[] {5, 4096, 4096 + 5, 4096 + 12, 4096 + 20, 8192 + 20}) { // lengths, a CRC and data
+            byte[] data = whole.clone();
+            data[at] ^= 1;
+            Files.write(file, data);
+            assertThatThrownBy(this::reopen, "byte %d", at).matches(ChecksumException::isIn);
+        }
+    }
+
+    @Test
+    void reportsNoChecksumFailureForAnUnknownFormatOrAShortLog() throws IOException {
+        try (Wal wal = Wal.create(options(), 7, 8)) {
+            fill(wal, 3);
+        }
+        WalContent content = Wal.read(files).orElseThrow();
+        assertNoChecksumFailure(() -> content.requireEntry(content.lastIndex() + 1), "end of the log is missing");
+        Path file = segments().get(1);
+        byte[] data = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(data, 4096 + 100));
+        assertNoChecksumFailure(this::reopen, "offset 4192"); // within the length of a record
+        Files.write(file, Arrays.copyOf(data, 4096 + 110));
+        assertNoChecksumFailure(this::reopen, "exceeds the file");
+        data[4096 + 9] = 9; // the type, which the CRC does not cover
+        Files.write(file, data);
+        assertNoChecksumFailure(this::reopen, "unknown record type 9");
+        Files.writeString(file, "x".repeat(data.length));
+        assertNoChecksumFailure(this::reopen, "offset 0");
+    }
+
+    private static void assertNoChecksumFailure(Runnable read, String message) {
+        assertThatThrownBy(read::run)
+                .isInstanceOf(WalDamagedException.class)
+                .hasMessageContaining(message)
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     @Test
@@ -201,7 +248,7 @@ class WalTest {
         byte[] data = Files.readAllBytes(file);
         Arrays.fill(data, LogFiles.ALIGNMENT, 2 * LogFiles.ALIGNMENT, (byte) 0);
         Files.write(file, data);
-        assertThatThrownBy(this::reopen).isInstanceOf(WalDamagedException.class);
+        assertThatThrownBy(this::reopen).isInstanceOf(WalDamagedException.class).matches(ChecksumException::isIn);
     }
 
     @Test
@@ -339,11 +386,13 @@ class WalTest {
         Files.write(third, data);
         assertThatThrownBy(() -> Wal.read(files))
                 .isInstanceOf(WalDamagedException.class)
-                .hasMessageContaining(third.getFileName() + ", offset ");
+                .hasMessageContaining(third.getFileName() + ", offset ")
+                .matches(ChecksumException::isIn);
         Files.delete(third);
         assertThatThrownBy(() -> Wal.read(files))
                 .isInstanceOf(WalDamagedException.class)
-                .hasMessageContaining("previous file is missing");
+                .hasMessageContaining("previous file is missing")
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     @Test
@@ -362,7 +411,8 @@ class WalTest {
         Files.write(segments().get(1), foreign);
         assertThatThrownBy(() -> Wal.read(files))
                 .isInstanceOf(WalDamagedException.class)
-                .hasMessageContaining("CRC mismatch");
+                .hasMessageContaining("CRC mismatch")
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     @Test
@@ -471,6 +521,7 @@ class WalTest {
         assertThat(log.afterSnapshot()).hasSize(12);
         assertThatThrownBy(() -> log.add(entries(90, 1).get(0), "file"))
                 .isInstanceOf(WalDamagedException.class)
-                .hasMessageContaining("entry 90 follows entry 12");
+                .hasMessageContaining("entry 90 follows entry 12")
+                .matches(e -> !ChecksumException.isIn(e));
     }
 }
