@@ -16,6 +16,11 @@ interface PageSource {
     /** Creates the exception for a damaged page. */
     RuntimeException damaged(long page, String what);
 
+    /** Creates the exception for damage at an unknown place. */
+    default RuntimeException damaged(String what) {
+        return wrong("is damaged: " + what);
+    }
+
     /** Creates the exception for an error that concerns the whole file. */
     RuntimeException wrong(String what);
 }

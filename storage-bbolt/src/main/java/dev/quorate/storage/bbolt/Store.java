@@ -2,6 +2,7 @@
 package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.storage.bbolt.Disk.BlockFile;
@@ -359,7 +360,7 @@ final class Store implements PageSource, AutoCloseable {
 
     private Page load(long id, long pages) {
         if (id < 2 || id >= pages) {
-            throw wrong("is damaged: it refers to page " + Long.toUnsignedString(id) + " of " + pages);
+            throw damaged("it refers to page " + Long.toUnsignedString(id) + " of " + pages);
         }
         return Page.readWhole(this, id, pages);
     }
@@ -412,7 +413,22 @@ final class Store implements PageSource, AutoCloseable {
 
     @Override
     public StorageException damaged(long page, String what) {
-        return wrong("is damaged: page " + page + " at offset " + page * pageBytes + ": " + what);
+        return damaged(place(page) + what);
+    }
+
+    /** A valid meta page leads only to pages that were synced before it, so no crash explains their damage. */
+    @Override
+    public StorageException damaged(String what) {
+        return new StorageException("the store " + path + " is damaged: " + what, new ChecksumException(what, null));
+    }
+
+    /** Creates the exception for an intact page that neither etcd nor this engine would write. */
+    StorageException foreign(long page, String what) {
+        return wrong("is damaged: " + place(page) + what);
+    }
+
+    private String place(long page) {
+        return "page " + page + " at offset " + page * pageBytes + ": ";
     }
 
     @Override

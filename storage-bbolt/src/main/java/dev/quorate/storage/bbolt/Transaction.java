@@ -54,6 +54,10 @@ final class Transaction implements PageSink {
         this.pages = base.meta().pages();
     }
 
+    Store store() {
+        return store;
+    }
+
     CommitPhases phases() {
         return phases;
     }

@@ -106,7 +106,8 @@ final class TreeUpdate {
                 addChange();
             } else {
                 if (leaf.holdsBucket(i) != writer.holdsBuckets()) {
-                    throw leaf.damaged("element " + i + " is a nested bucket, or a row outside of a bucket");
+                    String what = "element " + i + " is a nested bucket, or a row outside of a bucket";
+                    throw transaction.store().foreign(leaf.id(), what);
                 }
                 writer.add(key, leaf.value(i));
             }

@@ -59,7 +59,7 @@ final class UsedPages {
 
     private int addPage(long id, int expectedFlags) {
         if (id < 2 || id >= pages) {
-            throw file.wrong("is damaged: it refers to page " + Long.toUnsignedString(id) + " of " + pages);
+            throw file.damaged("it refers to page " + Long.toUnsignedString(id) + " of " + pages);
         }
         byte[] header = file.read(id * file.pageBytes(), Layout.PAGE_HEADER_BYTES);
         int flags = Layout.readShort(header, Layout.FLAGS_AT);

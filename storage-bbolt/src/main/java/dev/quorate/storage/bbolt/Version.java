@@ -44,7 +44,7 @@ final class Version {
         TreeRows rows = new TreeRows(version, new BucketRoot(meta.root(), 0, null), Bytes.EMPTY, null, false);
         while (rows.next()) {
             if (!rows.holdsBucket() || rows.value().length() < Layout.BUCKET_HEADER_BYTES) {
-                throw store.damaged(rows.page().id(), "the root tree contains a row that is not a bucket");
+                throw store.foreign(rows.page().id(), "the root tree contains a row that is not a bucket");
             }
             byte[] value = rows.value().toArray();
             long root = Layout.readLong(value, 0);

@@ -9,6 +9,7 @@ import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.storage.ChecksumException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,8 @@ class DamageTest {
         Files.write(file, bytes);
         assertThatThrownBy(() -> Contents.read(file))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining(message);
+                .hasMessageContaining(message)
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     @Test

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
+import dev.quorate.api.storage.ChecksumException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -57,15 +58,23 @@ final class SummedBlocks {
             int stored = target.getInt(i * BLOCK + CONTENT);
             int actual = sum(first + i, blocks, i * BLOCK);
             if (stored != actual) {
-                throw new IOException(String.format(
+                String text = String.format(
                         Locale.ROOT,
                         "the file is damaged at offset %d: its block has the checksum %08x instead of %08x",
                         (first + i) * BLOCK,
                         actual,
-                        stored));
+                        stored);
+                boolean knownFormat = isIntact(0) || isIntact(file.size() / BLOCK - 1);
+                throw knownFormat ? new ChecksumException(text, null) : new IOException(text);
             }
         }
         return blocks;
+    }
+
+    /** Returns whether a block has its checksum, which no block of a file in another format has. */
+    private boolean isIntact(long number) throws IOException {
+        ByteBuffer block = ByteBuffer.allocate(BLOCK);
+        return file.read(block, number * BLOCK) == BLOCK && block.getInt(CONTENT) == sum(number, block.array(), 0);
     }
 
     /** Reads content. All of it must be in the file. */

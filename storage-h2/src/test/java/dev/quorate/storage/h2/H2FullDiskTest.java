@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
@@ -119,7 +120,9 @@ final class H2FullDiskTest {
         synchronized (engine) {
             write(engine, 4);
             disk.setCapacity(Long.MAX_VALUE - disk.freeBytes() + 3 * MIB);
-            assertThatThrownBy(engine::flush).isInstanceOf(StorageException.class);
+            assertThatThrownBy(engine::flush)
+                    .isInstanceOf(StorageException.class)
+                    .matches(e -> !ChecksumException.isIn(e));
         }
         engine.close();
         try (StorageEngine reopened = open()) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.rocksdb;
 
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
@@ -68,8 +69,9 @@ final class StoreFiles {
             damaged = Manifest.damagedAt(file, Files.size(directory.resolve(name)));
         }
         if (damaged >= 0) {
+            String text = name + " is damaged at byte " + damaged;
             throw new StorageException(
-                    "cannot open the store in " + directory + ": " + name + " is damaged at byte " + damaged, null);
+                    "cannot open the store in " + directory + ": " + text, new ChecksumException(text, null));
         }
     }
 }

@@ -24,6 +24,12 @@ final class RocksEngineTest extends DurableStorageEngineContract {
         return 0;
     }
 
+    /** A table ends with a footer without a checksum. A record of the manifest may look like a torn write. */
+    @Override
+    protected boolean hasChecksumFor(Path file, int offset) throws IOException {
+        return file.toString().endsWith(".sst") && offset < Files.size(file) - 53;
+    }
+
     @Override
     protected StorageEngineProvider provider() {
         return new RocksEngineProvider();

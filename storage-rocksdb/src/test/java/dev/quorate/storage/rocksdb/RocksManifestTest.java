@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
@@ -86,7 +87,8 @@ final class RocksManifestTest {
                 if (!torn) {
                     assertThatThrownBy(this::open)
                             .isInstanceOf(StorageException.class)
-                            .hasMessageContaining(manifest.getFileName() + " is damaged at byte " + record);
+                            .hasMessageContaining(manifest.getFileName() + " is damaged at byte " + record)
+                            .matches(ChecksumException::isIn);
                 }
             }
         }
@@ -120,7 +122,10 @@ final class RocksManifestTest {
     @Test
     void refusesACurrentFileWithoutItsManifest() throws IOException {
         Files.writeString(directory.resolve("CURRENT"), "MANIFEST-999999\n");
-        assertThatThrownBy(this::open).isInstanceOf(StorageException.class).hasMessageContaining("CURRENT");
+        assertThatThrownBy(this::open)
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("CURRENT")
+                .matches(e -> !ChecksumException.isIn(e));
     }
 
     @Test

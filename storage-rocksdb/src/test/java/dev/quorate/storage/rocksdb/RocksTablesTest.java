@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +74,7 @@ class RocksTablesTest {
                 table.seek(table.length() / 2);
                 table.write(new byte[16]);
             }
-            assertReadsUpToTheDamage(engine);
+            assertReadsUpToTheDamage(engine, true);
         }
     }
 
@@ -82,8 +84,41 @@ class RocksTablesTest {
             try (RandomAccessFile table = table(engine)) {
                 table.setLength(table.length() / 2);
             }
-            assertReadsUpToTheDamage(engine);
+            assertReadsUpToTheDamage(engine, false);
         }
+    }
+
+    /** A failed merge in the background reaches the writer in the same way. */
+    @Test
+    void reportsAChecksumFailureOfAMergeToLaterWrites() throws IOException {
+        try (RocksEngine engine = filled()) {
+            try (RandomAccessFile table = table(engine)) {
+                table.seek(table.length() / 2);
+                table.write(new byte[16]);
+            }
+            assertThatThrownBy(engine::compact).matches(ChecksumException::isIn);
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> engine.write(new WriteBatch(), 2)).matches(ChecksumException::isIn);
+            }
+        }
+    }
+
+    @Test
+    void reportsNoChecksumFailureForAMissingTableOrANewerFormat() throws IOException {
+        Path file;
+        try (RocksEngine engine = filled()) {
+            file = Path.of(directory + engine.db().getLiveFilesMetaData().get(0).fileName());
+        }
+        byte[] whole = Files.readAllBytes(file);
+        whole[whole.length - 12] = 99; // the format version, before the magic number
+        Files.write(file, whole);
+        assertThatThrownBy(this::open).isInstanceOf(StorageException.class).matches(e -> !ChecksumException.isIn(e));
+        Files.delete(file);
+        assertThatThrownBy(this::open).isInstanceOf(StorageException.class).matches(e -> !ChecksumException.isIn(e));
+    }
+
+    private void open() {
+        new RocksEngineProvider().open(directory, BUCKETS).close();
     }
 
     private RandomAccessFile table(RocksEngine engine) throws IOException {
@@ -92,14 +127,15 @@ class RocksTablesTest {
     }
 
     /** Reads as a range does: ahead as far as possible, then singly. */
-    private void assertReadsUpToTheDamage(RocksEngine engine) {
+    private void assertReadsUpToTheDamage(RocksEngine engine, boolean garbled) {
         List<Bytes> read = new ArrayList<>();
         assertThatThrownBy(() -> {
                     read.addAll(engine.readAhead(ROWS, keys));
                     keys.subList(read.size(), COUNT).forEach(key -> read.add(engine.get(ROWS, key)));
                 })
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("cannot read the store in " + directory);
+                .hasMessageContaining("cannot read the store in " + directory)
+                .matches(e -> ChecksumException.isIn(e) == garbled);
         assertThat(read).isEqualTo(values.subList(0, read.size()));
     }
 }

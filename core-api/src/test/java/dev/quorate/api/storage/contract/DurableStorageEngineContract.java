@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.waiting.Conditions;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -157,7 +162,8 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(directory().toString())
-                .hasMessageContaining("in use");
+                .hasMessageContaining("in use")
+                .matches(e -> !ChecksumException.isIn(e));
         BATCHES.write(engine, 11, 20);
         engine = reopenIfDurable(engine);
         assertThat(BATCHES.check(engine)).isEqualTo(20);
@@ -174,7 +180,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
             byte[] garbage = new byte[whole.length];
             new Random(7).nextBytes(garbage);
             refuses(file, garbage);
-            refuses(file, java.util.Arrays.copyOf(whole, whole.length / 3));
+            refuses(file, Arrays.copyOf(whole, whole.length / 3));
             Files.write(file, whole);
         }
         engine = open();
@@ -188,6 +194,11 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
      */
     protected long oldestAfterChangedByte(long last) {
         return last;
+    }
+
+    /** Returns whether the engine can tell a changed byte from a missing file or an unknown format. */
+    protected boolean hasChecksumFor(Path file, int offset) throws IOException {
+        return true;
     }
 
     /** The engine detects a corrupted byte when it opens or reads the file. It never returns wrong data. */
@@ -217,6 +228,9 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
                         .isBetween(oldestAfterChangedByte(300), 300L);
             } catch (StorageException e) {
                 assertThat(e).hasMessageContaining(directory().toString());
+                assertThat(ChecksumException.isIn(e) || !hasChecksumFor(file, at))
+                        .as("seed %d: byte %d of %s: %s", seed, at, file, e)
+                        .isTrue();
                 found++;
             } finally {
                 closeDamaged(opened);
@@ -226,6 +240,63 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         assertThat(found).isPositive();
         engine = open();
         assertThat(BATCHES.check(engine)).isEqualTo(300);
+    }
+
+    @Test
+    void reportsFlippedBitsInRowsAsChecksumFailures() throws IOException {
+        byte[] value = new byte[1 << 16];
+        new Random(1).nextBytes(value);
+        engine.write(new WriteBatch().put(NumberedBatches.ROWS, Bytes.utf8("key"), Bytes.wrap(value)), 1);
+        engine.close();
+        Map<Path, byte[]> whole = bytesOfFiles();
+        for (int from : new int[] {0, value.length / 2, value.length - 16}) {
+            String part = new String(value, from, 16, StandardCharsets.ISO_8859_1);
+            for (Path file : vitalFiles()) {
+                byte[] changed = Files.readAllBytes(file);
+                int at = new String(changed, StandardCharsets.ISO_8859_1).indexOf(part);
+                if (at >= 0) {
+                    changed[at] ^= 1;
+                    Files.write(file, changed);
+                }
+            }
+            Throwable failure = failureOfAFullRead();
+            assertThat(failure).as("byte %d of the value", from).matches(ChecksumException::isIn);
+            assertThat(FailureText.of(failure)).isEqualTo(failure.getMessage()).doesNotContain("Exception");
+            restore(whole);
+        }
+    }
+
+    @Test
+    void reportsNoChecksumFailureForTruncatedOrForeignFiles() throws IOException {
+        BATCHES.write(engine, 1, 50);
+        engine.close();
+        Map<Path, byte[]> whole = bytesOfFiles();
+        for (Path file : vitalFiles()) {
+            Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) / 3));
+            assertThat(failureOfAFullRead()).as("a third of %s", file).matches(e -> !ChecksumException.isIn(e));
+            restore(whole);
+        }
+        for (Path file : vitalFiles()) {
+            Files.writeString(file, "x".repeat((int) Files.size(file)));
+        }
+        assertThat(failureOfAFullRead()).matches(e -> !ChecksumException.isIn(e));
+    }
+
+    private StorageException failureOfAFullRead() {
+        StorageEngine opened = null;
+        try {
+            opened = open();
+            try (StorageReader.Cursor rows = opened.scan(NumberedBatches.ROWS, Bytes.EMPTY, null, false)) {
+                while (rows.next()) {
+                    assertThat(rows.value()).isNotNull();
+                }
+            }
+        } catch (StorageException e) {
+            return e;
+        } finally {
+            closeDamaged(opened);
+        }
+        throw new AssertionError("the damage was not detected");
     }
 
     private Map<Path, byte[]> bytesOfFiles() throws IOException {
@@ -275,7 +346,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
                 String name = file.getFileName().toString();
                 if (!name.startsWith("LOG") && !name.equals("LOCK")) {
                     byte[] bytes = Files.readAllBytes(file);
-                    contents.put(file, List.of((byte) bytes.length, (byte) java.util.Arrays.hashCode(bytes)));
+                    contents.put(file, List.of((byte) bytes.length, (byte) Arrays.hashCode(bytes)));
                 }
             }
         }
