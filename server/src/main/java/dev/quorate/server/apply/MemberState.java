@@ -6,6 +6,7 @@ import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  * @param lessor leases
  * @param membership members and versions
  * @param auth users and roles
+ * @param onStorageFailure called when a defragmentation or a snapshot for a follower fails. The member survives that,
+ *     unless its store is corrupt and the autopilot can replace it
  */
 // More than seven components: each service and applier takes the few that it needs.
 @API(status = API.Status.INTERNAL)
@@ -68,7 +72,8 @@ public record MemberState(
         Lessor lessor,
         Membership membership,
         AlarmStore alarms,
-        AuthStore auth) {
+        AuthStore auth,
+        Consumer<Throwable> onStorageFailure) {
     /** This many tokens need about 15 MB. */
     private static final int SIMPLE_TOKENS_MAX = 100_000;
 
@@ -119,7 +124,12 @@ public record MemberState(
                 lessor,
                 membership,
                 new AlarmStore(storedAlarms(engine)),
-                restoreAuth(engine, settings.auth()));
+                restoreAuth(engine, settings.auth()),
+                cause -> {
+                    if (ChecksumException.isIn(cause) && settings.isReplaceable()) {
+                        environment.faults().fail(cause);
+                    }
+                });
     }
 
     /** No hash is deferred if the check of compactions will request each. */

@@ -84,9 +84,11 @@ public final class SnapshotTransfer {
             Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
             AtomicInteger open = state.openSnapshots();
             open.incrementAndGet();
-            return new StateSnapshot(snapshot, new OutgoingSnapshot(rows, known, open::decrementAndGet));
+            return new StateSnapshot(
+                    snapshot, new OutgoingSnapshot(rows, known, open::decrementAndGet, state.onStorageFailure()));
         } catch (RuntimeException e) {
             rows.close();
+            state.onStorageFailure().accept(e);
             throw e;
         }
     }

@@ -26,6 +26,12 @@ public record MemberSettings(long clusterId, long memberId, MemberConfig config)
      */
     public record Retention(boolean byTime, long amount) {}
 
+    /** Returns whether the autopilot can replace the data of this member, because another seed has a copy. */
+    public boolean isReplaceable() {
+        return config.cluster().autopilot().enabled()
+                && config.seeds().members().keySet().stream().anyMatch(seed -> !seed.equals(name()));
+    }
+
     public String name() {
         return config.name();
     }

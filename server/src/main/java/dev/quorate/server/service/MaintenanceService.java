@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class MaintenanceService implements Maintenance {
     private final Headers headers;
     private final Quota quota;
     private final KeyMemory keyMemory;
+    private final Consumer<Throwable> onFailure;
     private final Executor pool;
     private final LinearizableReads reads;
     private final Stopwatch hashes;
@@ -85,6 +87,7 @@ public final class MaintenanceService implements Maintenance {
         this.headers = headers;
         this.quota = state.quota();
         this.keyMemory = state.keyMemory();
+        this.onFailure = state.onStorageFailure();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
         this.transfers = transfers;
@@ -200,7 +203,12 @@ public final class MaintenanceService implements Maintenance {
     public CompletableFuture<Void> defragment() {
         return CompletableFuture.runAsync(
                 () -> defragmentations.run(() -> defragmentationTimes.time(() -> {
-                    engine.compact();
+                    try {
+                        engine.compact();
+                    } catch (RuntimeException e) {
+                        onFailure.accept(e);
+                        throw e;
+                    }
                     return true;
                 })),
                 pool);

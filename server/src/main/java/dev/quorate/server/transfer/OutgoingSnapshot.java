@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.schema.Buckets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
     private final StorageSnapshot rows;
     private final SnapshotFormat format;
     private final Runnable onClose;
+    private final Consumer<Throwable> onFailure;
     private @Nullable SnapshotImage image;
     private boolean closed;
 
@@ -33,17 +35,25 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
      * @param rows view of storage; closed by {@link #close}
      * @param format format of the file
      * @param onClose called once when the snapshot is closed
+     * @param onFailure called if the layout, which reads all rows, fails
      */
-    public OutgoingSnapshot(StorageSnapshot rows, SnapshotFormat format, Runnable onClose) {
+    public OutgoingSnapshot(
+            StorageSnapshot rows, SnapshotFormat format, Runnable onClose, Consumer<Throwable> onFailure) {
         this.rows = rows;
         this.format = format;
         this.onClose = onClose;
+        this.onFailure = onFailure;
     }
 
     private synchronized SnapshotImage image() {
         SnapshotImage laidOut = image;
         if (laidOut == null) {
-            laidOut = format.image(rows, Buckets.ALL);
+            try {
+                laidOut = format.image(rows, Buckets.ALL);
+            } catch (RuntimeException e) {
+                onFailure.accept(e);
+                throw e;
+            }
             image = laidOut;
         }
         return laidOut;

@@ -11,13 +11,22 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.transfer.OutgoingSnapshot;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A storage failure stops the member, whichever thread it occurs on. */
 class FailingStorageTest {
@@ -73,6 +82,45 @@ class FailingStorageTest {
         stream.create(WatchCreateRequest.of(KeyRange.single(KEY)).from(2));
         test.broken = planted;
         assertThatThrownBy(test.member::dispatchWatchEvents).isSameAs(planted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, m1 m2 m3, true, true",
+        "true, m2, true, true",
+        "true, m1, true, false",
+        "false, m1 m2 m3, true, false",
+        "true, m1 m2 m3, false, false"
+    })
+    void defragmentationFailureStopsOnlyACorruptMemberThatCanBeReplaced(
+            boolean autopilot, String seeds, boolean corrupt, boolean stops) {
+        InitialCluster members = InitialCluster.parse(seeds.replaceAll("(m\\d) ?", "$1=http://$1:2380,"));
+        try (TestMember other = new TestMember(
+                config -> config.withCluster(cluster -> cluster.withInitialMembers(Optional.of(members))
+                        .withAutopilot(AutopilotConfig.DEFAULTS.withEnabled(autopilot))),
+                TestMember.voter(1))) {
+            other.broken = corrupt ? new StorageException("planted", new ChecksumException("planted", null)) : planted;
+            CompletableFuture<?> defragmentation =
+                    other.services().maintenance().defragment();
+            other.broken = null;
+            assertThat(defragmentation).isCompletedExceptionally();
+            assertThat(other.fault.thenApply(ChecksumException::isIn).getNow(false))
+                    .isEqualTo(stops);
+            assertThat(other.fault.isDone()).isEqualTo(stops);
+        }
+    }
+
+    @Test
+    void snapshotForAFollowerReportsItsFailure() {
+        SnapshotFormat format = (SnapshotFormat) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SnapshotFormat.class}, (proxy, method, arguments) -> {
+                    throw planted;
+                });
+        try (OutgoingSnapshot snapshot =
+                new OutgoingSnapshot(test.engine.snapshot(), format, () -> {}, test.fault::complete)) {
+            assertThatThrownBy(snapshot::open).hasCause(planted);
+        }
+        assertFailed();
     }
 
     @Test

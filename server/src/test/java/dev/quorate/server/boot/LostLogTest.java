@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
@@ -40,7 +41,8 @@ class LostLogTest {
 
         assertThatThrownBy(() -> put(data, root.resolve("empty")))
                 .isInstanceOf(BootException.class)
-                .hasMessageContaining("the log is lost");
+                .hasMessageContaining("the log is lost")
+                .matches(e -> !ChecksumException.isIn(e));
         assertThat(put(data, wal)).isEqualTo(3);
     }
 
@@ -49,7 +51,9 @@ class LostLogTest {
         Path data = root.resolve("data");
         Path wal = root.resolve("wal");
         Path obstacle = Files.createDirectories(wal.resolve("0.tmp/obstacle"));
-        assertThatThrownBy(() -> put(data, wal)).hasMessageContaining("cannot create the log");
+        assertThatThrownBy(() -> put(data, wal))
+                .hasMessageContaining("cannot create the log")
+                .matches(e -> !ChecksumException.isIn(e));
 
         Files.delete(obstacle);
         assertThat(put(data, wal)).isEqualTo(2);
