@@ -4,6 +4,7 @@ package dev.quorate.guest;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Health;
@@ -47,6 +48,7 @@ public final class GuestServices {
     private final CallbackThreads ownThreads = new CallbackThreads();
     private final Executor executor;
     private final Services services;
+    private final boolean replaceable;
 
     /**
      * Wraps services.
@@ -62,6 +64,7 @@ public final class GuestServices {
     /** Wraps services whose owner receives each {@link Error} in a subscription, on a thread of the executor. */
     public GuestServices(Services direct, @Nullable Executor chosen, Consumer<Error> onError) {
         calls = new OpenCalls(ConcurrentHashMap.newKeySet());
+        replaceable = false;
         Executor preferred = chosen == null ? ownThreads : new ChosenExecutor(chosen, ownThreads);
         executor = task -> {
             Runnable guarded = () -> {
@@ -78,9 +81,10 @@ public final class GuestServices {
         services = (Services) wrap(Services.class, direct);
     }
 
-    /** Wraps services for the recipes, whose callbacks may run on the threads of a member. */
+    /** Wraps a member for {@link ReplaceableServices}. Callbacks run on the threads of the member. */
     GuestServices(Services direct) {
         calls = new OpenCalls(Collections.synchronizedSet(new LinkedHashSet<>())); // a simulation needs a fixed order
+        replaceable = true;
         executor = Runnable::run;
         services = (Services) wrap(Services.class, direct);
     }
@@ -171,6 +175,15 @@ public final class GuestServices {
         }
     }
 
+    /** A member that fails rejects calls before its owner has decided whether another member follows it. */
+    private Throwable beforeStop(Throwable failure) {
+        return replaceable
+                        && EtcdException.causeOf(failure) instanceof EtcdException known
+                        && known.is(EtcdError.STOPPED)
+                ? new EtcdException(StatusCode.UNAVAILABLE, "the embedded member is stopping")
+                : failure;
+    }
+
     static boolean isPort(Class<?> type) {
         return type.isInterface() && type.getPackageName().equals(Services.class.getPackageName());
     }
@@ -229,7 +242,7 @@ public final class GuestServices {
 
         void deliver(@Nullable Object value, @Nullable Throwable failure) {
             if (failure != null) {
-                result.completeExceptionally(calls.isStopped() ? calls.failure() : failure);
+                result.completeExceptionally(calls.isStopped() ? calls.failure() : beforeStop(failure));
                 return;
             }
             Object wrapped = value;

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A program that uses recipes, with the remote client or with the services of a member that it embeds. */
 final class Application {
-    private static final EtcdException RESTARTING = new EtcdException(StatusCode.UNAVAILABLE, "the member restarts");
-
     final String name;
     final ServerWorld world;
     final Tally tally;
@@ -70,7 +68,7 @@ final class Application {
         claims = newClaims();
         ReplaceableServices replaceable = new ReplaceableServices();
         services = replaceable.services();
-        replaceable.detach(RESTARTING, "");
+        detach(replaceable);
         follower = () -> follow(member.life(), replaceable);
     }
 
@@ -78,13 +76,17 @@ final class Application {
     private void follow(@Nullable ServerProcess life, ReplaceableServices replaceable) {
         if (attached != null && !attached.isUp()) {
             attached = null;
-            replaceable.detach(RESTARTING, "");
+            detach(replaceable);
             tally.count(Tally.Kind.EMBEDDED_RESTART);
         }
         if (attached == null && life != null && life.isUp()) {
             attached = life;
             replaceable.attach(life.services());
         }
+    }
+
+    private static void detach(ReplaceableServices replaceable) {
+        replaceable.detach(new EtcdException(StatusCode.UNAVAILABLE, "the member restarts"), "");
     }
 
     /** Returns whether the program can run. Called before each of its tasks. */

@@ -2,6 +2,7 @@
 package dev.quorate.tests.cluster;
 
 import static dev.quorate.api.waiting.Conditions.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -192,7 +193,8 @@ class RejoiningStoreTest extends AutopilotInstances {
         try (Quorate store = openLearner();
                 View view = store.view("k/")) {
             confirm(() -> store.put("k/before", "1"));
-            List.of("c", "b", "a").forEach(name -> members.get(name).close());
+            List.of("c", "b", "a")
+                    .forEach(name -> requireNonNull(members.get(name)).close());
             EmbeddedMember forced = start("a", "force-new-cluster=true").get();
             confirm(() -> forced.client().put("k/meanwhile", "1"));
 
