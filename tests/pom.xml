@@ -15,7 +15,6 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The tests use the libraries of the distribution without declaring them -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <failsafe.forks>2</failsafe.forks>
     <!-- Most servers of the tests run for seconds, and would gain little from the optimizing compiler. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1</failsafe.java.options>
     <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
@@ -43,20 +42,24 @@
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${failsafe.timeout}</forkedProcessTimeoutInSeconds>
           <properties><configurationParameters>${test.limits}</configurationParameters></properties>
-          <forkCount>${failsafe.forks}</forkCount>
+          <runOrder>alphabetical</runOrder> <!-- the same classes run side by side on each machine -->
           <environmentVariables><QUORATE_JAVA_OPTS>${failsafe.java.options}</QUORATE_JAVA_OPTS></environmentVariables>
         </configuration>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>side-by-side</id><goals><goal>integration-test</goal></goals>
+            <configuration>
+              <excludedGroups>alone</excludedGroups>
+              <forkCount>2</forkCount>
+              <systemPropertyVariables><quorate.fork>$${surefire.forkNumber}</quorate.fork></systemPropertyVariables> <!-- for Ports -->
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id><goals><goal>integration-test</goal><goal>verify</goal></goals> <!-- verify covers both executions -->
+            <configuration><groups>alone</groups></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Comparisons with real etcd depend on time, so they run one after the other. -->
-      <id>comparisons</id>
-      <activation><property><name>env.QUORATE_TEST_ETCD</name></property></activation>
-      <properties><failsafe.forks>1</failsafe.forks></properties>
-    </profile>
-  </profiles>
 </project>

@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  * until every thread has done all three again. Partitions need network namespaces.
  */
 @Timeout(900)
+@Tag("alone")
 class ClientFaultIT {
     private static final int THREADS = 64;
     private static final long TTL_SECONDS = 30;

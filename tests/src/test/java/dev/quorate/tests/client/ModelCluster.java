@@ -7,9 +7,9 @@ import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -77,7 +77,7 @@ final class ModelCluster {
     }
 
     private static List<Integer> freePorts() {
-        return Stream.generate(FreePort::next).limit(MEMBERS).toList();
+        return Stream.generate(Ports::next).limit(MEMBERS).toList();
     }
 
     /** Takes the healthy members in turn, as a Service of Kubernetes does. */

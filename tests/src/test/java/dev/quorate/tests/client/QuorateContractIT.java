@@ -11,8 +11,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The contract for {@code file:} and {@code http}. */
+@Tag("alone")
 class QuorateContractIT {
     @Nested
     class H2 extends OnDisk {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link ModelRun} has the rules. Each fault is drawn once before any is repeated. For longer runs use
  * {@code dev/test/recipes}.
  */
+@Tag("alone")
 class RecipesModelIT {
     /** Then a new cluster begins, because the model keeps each state. */
     private static final int CLUSTER_ROUNDS_MAX = 12;

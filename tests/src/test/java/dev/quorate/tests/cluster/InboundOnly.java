@@ -9,7 +9,7 @@ import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A real peer transport that accepts connections, but dials a closed port in place of its peers. */
 final class InboundOnly implements PeerTransportProvider {
-    private final String closed = "http://127.0.0.1:" + FreePort.next();
+    private final String closed = "http://127.0.0.1:" + Ports.next();
     private final PeerTransportProvider real;
 
     InboundOnly(String transport) {

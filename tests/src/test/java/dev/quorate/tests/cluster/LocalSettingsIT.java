@@ -3,10 +3,10 @@ package dev.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.LoopbackNetwork;
 import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class LocalSettingsIT {
 
     /** Returns whether the learner was added. It is never started. */
     private boolean addLearner(Member through, int number) {
-        String url = "--peer-urls=http://" + network.host(number) + ":" + FreePort.next();
+        String url = "--peer-urls=http://" + network.host(number) + ":" + Ports.next();
         List<Program> tries = new ArrayList<>();
         ClusterProcess.retryUntilSuccess(() -> {
             Program result = through.etcdctl("member", "add", "l" + number, "--learner", url);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class StatefulSetIT {
         }
         container = list(objects, "StatefulSet.spec.template.spec.containers").get(0);
         for (Object port : list(container, "ports")) {
-            int free = FreePort.next();
+            int free = Ports.next();
             ports.put(text(port, "name"), free);
             ports.put(text(port, "containerPort"), free);
         }

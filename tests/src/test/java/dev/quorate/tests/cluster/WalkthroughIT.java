@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clusters are started with the flags of etcd's static clustering guide, and etcdctl gets all three endpoints. Steps
  * whose output depends on the member that etcdctl selects are left out.
  */
+@Tag("alone")
 class WalkthroughIT {
     /**
      * Steps whose output depends on the selected member or on time, or is complete only if members are asked in turn.

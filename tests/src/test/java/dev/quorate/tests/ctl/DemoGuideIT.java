@@ -3,10 +3,10 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -49,8 +49,8 @@ class DemoGuideIT {
         authority = TestAuthority.create(work, "authority");
         TestCertificate own =
                 authority.issue("server", CertificateSpec.named("server").addresses("127.0.0.1"));
-        int port = FreePort.next();
-        secureAddress = "127.0.0.1:" + FreePort.next();
+        int port = Ports.next();
+        secureAddress = "127.0.0.1:" + Ports.next();
         withV2 = ServerCommand.quorate(work.resolve("v2"))
                 .clients(ServerCommand.url(port) + ",https://" + secureAddress, port)
                 .advertise(ServerCommand.url(port))

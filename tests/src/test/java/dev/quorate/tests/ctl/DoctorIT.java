@@ -4,11 +4,11 @@ package dev.quorate.tests.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -86,7 +86,7 @@ class DoctorIT {
         TestAuthority authority =
                 TestAuthority.create(work, DoctorTest.certificate("ca", 20).purposes());
         TestCertificate certificate = authority.issue("server", DoctorTest.certificate("server", 10));
-        int port = FreePort.next();
+        int port = Ports.next();
         String url = "https://127.0.0.1:" + port;
         ServerCommand command =
                 ServerCommand.of(TestPrograms.etcdProgramOrSkip("etcd"), work).clients(url, port);
@@ -107,7 +107,7 @@ class DoctorIT {
         String ca = authority.write("ca.crt").toString();
         TestCertificate own = authority.issue("own", DoctorTest.certificate("own", 100));
         TestCertificate client = authority.issue("client", DoctorTest.certificate("client", 10));
-        int port = FreePort.next();
+        int port = Ports.next();
         ServerCommand command =
                 ServerCommand.of(TestPrograms.quorate(), work).clients("https://127.0.0.1:" + port, port);
         try (ServerProcess server = command.flags(

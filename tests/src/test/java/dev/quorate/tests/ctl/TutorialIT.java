@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.io.Writer;
@@ -80,7 +80,7 @@ class TutorialIT {
     private static List<Step> steps() throws IOException {
         Map<String, String> ports = new HashMap<>();
         String page = PORT.matcher(Files.readString(Path.of("../docs/tutorial.md")))
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> String.valueOf(FreePort.next())));
+                .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> String.valueOf(Ports.next())));
         List<Step> steps = STEP.matcher(page)
                 .results()
                 .map(found -> new Step(found.group(1), Objects.requireNonNullElse(found.group(2), "")))

@@ -3,7 +3,7 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -32,7 +32,7 @@ class V2CommandLineIT {
                 TestPrograms.oldEtcdProgramOrSkip("etcdctl").toAbsolutePath().getParent());
         Path first = Files.createDirectories(work.resolve("theirs"));
         Path second = Files.createDirectories(work.resolve("ours"));
-        String closed = "http://127.0.0.1:" + FreePort.next();
+        String closed = "http://127.0.0.1:" + Ports.next();
         List<DynamicTest> tests = new ArrayList<>();
         try (ServerProcess expecting = ServerProcess.start(etcd, first, List.of("--enable-v2"));
                 ServerProcess testing = ServerProcess.start(etcd, second, List.of("--enable-v2"))) {

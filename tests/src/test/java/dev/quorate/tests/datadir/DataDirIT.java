@@ -3,8 +3,8 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.FileTrees;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -161,12 +161,12 @@ class DataDirIT {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "h2", "bbolt", "memory"})
     void selectsEngineByEnvironmentVariable(String storage) throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         ProcessBuilder command = new ProcessBuilder(OURS);
         command.environment().put("ETCD_DATA_DIR", data().toString());
         command.environment().put("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:" + port);
         command.environment().put("ETCD_ADVERTISE_CLIENT_URLS", "http://127.0.0.1:" + port);
-        command.environment().put("ETCD_LISTEN_PEER_URLS", "http://127.0.0.1:" + FreePort.next());
+        command.environment().put("ETCD_LISTEN_PEER_URLS", "http://127.0.0.1:" + Ports.next());
         command.environment().put("ETCD_STORAGE", storage);
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {
             assertEngine(server, storage);
@@ -176,7 +176,7 @@ class DataDirIT {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "h2", "bbolt", "memory"})
     void selectsEngineByConfigFile(String storage) throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         String url = "http://127.0.0.1:" + port;
         Path file = Files.writeString(
                 work.resolve("quorated.yaml"),
@@ -185,7 +185,7 @@ class DataDirIT {
                         "data-dir: " + data(),
                         "listen-client-urls: " + url,
                         "advertise-client-urls: " + url,
-                        "listen-peer-urls: http://127.0.0.1:" + FreePort.next(),
+                        "listen-peer-urls: http://127.0.0.1:" + Ports.next(),
                         "storage: " + storage));
         ProcessBuilder command = new ProcessBuilder(OURS, "--config-file", file.toString());
         try (ServerProcess server = ServerProcess.launch(command, work, port)) {

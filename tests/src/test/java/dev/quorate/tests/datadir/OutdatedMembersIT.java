@@ -7,9 +7,9 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import java.io.IOException;
@@ -78,7 +78,7 @@ class OutdatedMembersIT {
         return EmbeddedMember.on(data)
                 .name("m0")
                 .storage(engine)
-                .listenPeerUrls(List.of(ServerCommand.url(FreePort.next())));
+                .listenPeerUrls(List.of(ServerCommand.url(Ports.next())));
     }
 
     /** Returns the members without their ids. */

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Connections are cut only if the machine permits network namespaces; otherwise members are only killed and
  * suspended, and the test is reported as skipped. For longer runs use {@code dev/test/crash --members 3 --rounds 100}.
  */
+@Tag("alone")
 class FaultIT {
     private static final Workload.Pace PACE = new Workload.Pace(9, Duration.ZERO, 4_000, 100);
 

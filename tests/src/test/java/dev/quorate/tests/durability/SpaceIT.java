@@ -17,12 +17,12 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.space.Volume;
+import dev.quorate.tests.harness.Ports;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -37,6 +37,7 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that has filled its quota, its memory or its disk accepts writes again after a deletion. */
 @Timeout(180)
+@Tag("alone")
 class SpaceIT {
     private static final int MIB = 1 << 20;
     private static final int VALUE_BYTES = 200_000;
@@ -220,7 +222,7 @@ class SpaceIT {
     /** Afterwards, a is the first of the members. */
     private void startThree(Map<String, String> settings, String withSmallDisk) {
         Map<String, String> urls = new HashMap<>();
-        Stream.of("a", "b", "c").forEach(name -> urls.put(name, "http://127.0.0.1:" + FreePort.next()));
+        Stream.of("a", "b", "c").forEach(name -> urls.put(name, "http://127.0.0.1:" + Ports.next()));
         Map<String, CompletableFuture<RunningMember>> starts = new HashMap<>();
         urls.forEach((name, url) -> {
             Map<String, String> own = new HashMap<>(settings);

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * --surroundings --rounds 200}.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("alone")
 class SurroundingsIT {
     private static final List<String> TRANSPORTS = List.of("http", "grpc");
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.harness;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Member {
     // The same for all members, so that two clusters on the same addresses get the same ids.
-    private static final int CLIENT_PORT = FreePort.next();
-    public static final int PEER_PORT = FreePort.next();
+    private static final int CLIENT_PORT = Ports.next();
+    public static final int PEER_PORT = Ports.next();
 
     private final String name;
     private Path program;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.harness;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +37,8 @@ public final class ServerCommand {
     public static ServerCommand of(Path program, Path folder) {
         return new ServerCommand(program, folder)
                 .dataDir(folder.resolve("data"))
-                .port(FreePort.next())
-                .listenToPeers(url(FreePort.next()));
+                .port(Ports.next())
+                .listenToPeers(url(Ports.next()));
     }
 
     /** Returns the default command of the built distribution. */

@@ -3,7 +3,7 @@ package dev.quorate.tests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -36,7 +36,7 @@ class HttpAccessIT {
 
     private List<String> responses(Path program, String name, String... flags)
             throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         List<String> all = new ArrayList<>(List.of(flags));
         all.add("--listen-client-http-urls=http://127.0.0.1:" + port);
         List<String> responses = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.quorate.tests.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Invalid settings are rejected with the same exit code and the same message as by real etcd. */
+@Tag("alone")
 class InvalidSettingsIT {
     private static final Pattern ERROR = Pattern.compile("\"error\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 
@@ -115,10 +117,10 @@ class InvalidSettingsIT {
     private static List<String> freeAddresses(String words) {
         List<String> flags = new ArrayList<>();
         if (!words.contains("--listen-peer-")) {
-            flags.add("--listen-peer-urls=http://127.0.0.1:" + FreePort.next());
+            flags.add("--listen-peer-urls=http://127.0.0.1:" + Ports.next());
         }
         if (!words.contains("--listen-client-")) {
-            String url = "http://127.0.0.1:" + FreePort.next();
+            String url = "http://127.0.0.1:" + Ports.next();
             flags.addAll(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
         }
         return flags;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.dist.settings.EtcdSetting;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
@@ -195,7 +195,7 @@ class ProcessContractIT {
 
     @Test
     void acceptsSampleConfigFileAndWarnsAboutUnknownVariables() throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         String url = "http://127.0.0.1:" + port;
         Path file = Files.writeString(work.resolve("etcd.conf.yml"), sampleFile(url));
         ProcessBuilder command = new ProcessBuilder(OURS, "--config-file=" + file);
@@ -229,7 +229,7 @@ class ProcessContractIT {
                 "heartbeat-interval: 100",
                 "election-timeout: 1000",
                 "quota-backend-bytes: 0",
-                "listen-peer-urls: " + ServerCommand.url(FreePort.next()),
+                "listen-peer-urls: " + ServerCommand.url(Ports.next()),
                 "listen-client-urls: " + url,
                 "max-snapshots: 5",
                 "max-wals: 5",
@@ -374,11 +374,11 @@ class ProcessContractIT {
 
     @Test
     void doesNotLogThatItHasJoinedIfItIsStoppedWithoutAQuorum() throws IOException, InterruptedException {
-        String peer = ServerCommand.url(FreePort.next());
+        String peer = ServerCommand.url(Ports.next());
         ServerCommand command = ServerCommand.quorate(work)
                 .member("a", peer)
-                .cluster("a=" + peer + ",b=" + ServerCommand.url(FreePort.next()))
-                .flags("--listen-metrics-urls=" + ServerCommand.url(FreePort.next()));
+                .cluster("a=" + peer + ",b=" + ServerCommand.url(Ports.next()))
+                .flags("--listen-metrics-urls=" + ServerCommand.url(Ports.next()));
         try (ServerProcess server = command.spawn()) {
             server.awaitLine("serving metrics"); // the last step before it publishes itself
             server.stop();

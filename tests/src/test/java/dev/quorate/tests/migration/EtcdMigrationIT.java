@@ -4,8 +4,8 @@ package dev.quorate.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.seed.TestSeed;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.CommandLines;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -41,7 +41,7 @@ class EtcdMigrationIT {
     @Test
     void theGuideMigratesFromEtcd() throws IOException, InterruptedException {
         setFoo(TestPrograms.oldEtcdProgramOrSkip("etcd"));
-        try (ServerProcess refused = spawn(compat("etcd"), FreePort.next(), "--enable-v2")) {
+        try (ServerProcess refused = spawn(compat("etcd"), Ports.next(), "--enable-v2")) {
             assertThat(refused.awaitEnd()).isEqualTo(1);
             assertThat(String.join("\n", refused.log())).contains("quoratectl migrate --data-dir=default.etcd");
         }
@@ -58,7 +58,7 @@ class EtcdMigrationIT {
     void theFlagOfEtcdDiscardsTheKeys() throws IOException, InterruptedException {
         V2History history = V2History.of(V2History.set("/foo", "bar"));
         EtcdFiles.single().write(work.resolve("default.etcd"), 0, history, EtcdFiles.Progress.inLog(history));
-        try (ServerProcess server = spawn(compat("etcd"), FreePort.next(), "--v2-deprecation=write-only-drop-data")) {
+        try (ServerProcess server = spawn(compat("etcd"), Ports.next(), "--v2-deprecation=write-only-drop-data")) {
             server.awaitReady();
             assertThat(String.join("\n", server.log()))
                     .contains("discarding the data of the v2 API")
@@ -90,7 +90,7 @@ class EtcdMigrationIT {
     }
 
     private void setFoo(Path program) throws IOException, InterruptedException {
-        try (ServerProcess server = spawn(program, FreePort.next(), "--enable-v2")) {
+        try (ServerProcess server = spawn(program, Ports.next(), "--enable-v2")) {
             server.awaitLine("serving");
             String line = "ETCDCTL_API=2 etcdctl --total-timeout=1m --timeout=1m --endpoints=http://$E set foo bar";
             assertThat(shell(line, server.endpoint())).isEqualTo("bar\n");
@@ -99,7 +99,7 @@ class EtcdMigrationIT {
     }
 
     private void migrateAndGetFoo(String outcome) throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         String line = "etcdctl --endpoints=$E migrate --data-dir=default.etcd --wal-dir=default.etcd/member/wal";
         assertThat(shell("ETCDCTL_API=3 " + line, "127.0.0.1:" + port))
                 .isEqualTo("using default transformer\n" + outcome + "\n");

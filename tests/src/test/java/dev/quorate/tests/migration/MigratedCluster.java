@@ -11,10 +11,10 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class MigratedCluster implements AutoCloseable {
     MigratedCluster(Path work) throws IOException {
         this.work = work;
         while (peerUrls.size() < SIZE) {
-            peerUrls.add("http://127.0.0.1:" + FreePort.next());
+            peerUrls.add("http://127.0.0.1:" + Ports.next());
         }
     }
 

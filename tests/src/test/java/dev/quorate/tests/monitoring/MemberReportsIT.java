@@ -3,7 +3,7 @@ package dev.quorate.tests.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Log lines and statistics of one member with TLS on a client port and on its peer port. */
 @Timeout(120)
 class MemberReportsIT {
-    private static final int PLAIN_PORT = FreePort.next();
-    private static final int TLS_PORT = FreePort.next();
-    private static final int PEER_PORT = FreePort.next();
-    private static final int METRICS_PORT = FreePort.next();
+    private static final int PLAIN_PORT = Ports.next();
+    private static final int TLS_PORT = Ports.next();
+    private static final int PEER_PORT = Ports.next();
+    private static final int METRICS_PORT = Ports.next();
 
     @TempDir
     static Path work;

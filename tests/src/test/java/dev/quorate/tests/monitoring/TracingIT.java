@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -339,7 +339,7 @@ class TracingIT {
 
     @Test
     void servesWithoutItsCollectorAndReportsThatOnce() throws IOException, InterruptedException {
-        int port = FreePort.next();
+        int port = Ports.next();
         Path hosts = Files.writeString(
                 work.resolve("hosts"), "127.0.0.1 localhost\n::1 my_collector\n127.0.0.1 my_collector\n");
         try (ServerProcess server = tracing(TestPrograms.quorate(), "my_collector:" + port)

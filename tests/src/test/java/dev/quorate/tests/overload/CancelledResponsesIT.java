@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that cancel a request while they receive the response, for example because of an expired deadline. */
+@Tag("alone")
 class CancelledResponsesIT {
     private static final int READS = 200;
     private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =

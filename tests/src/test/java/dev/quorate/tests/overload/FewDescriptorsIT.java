@@ -3,7 +3,7 @@ package dev.quorate.tests.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client leaks more connections than the member has file descriptors. */
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)
+@Tag("alone")
 class FewDescriptorsIT {
     private static final int DESCRIPTORS = 256;
 
@@ -40,8 +42,8 @@ class FewDescriptorsIT {
 
     @Test
     void keepsDescriptorsForItsOwnFiles() throws Exception {
-        int http = FreePort.next();
-        int metrics = FreePort.next();
+        int http = Ports.next();
+        int metrics = Ports.next();
         List<String> limited = List.of("sh", "-c", "ulimit -n " + DESCRIPTORS + " && exec \"$@\"", "sh");
         try (ServerProcess server = ServerCommand.quorate(work)
                 .flags("--listen-client-http-urls=" + ServerCommand.url(http))

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -47,12 +47,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Responses that are larger than the heap of the member or proxy. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("alone")
 class LargeResponsesIT {
     private static final int HEAP_MIB = Integer.getInteger("quorate.heap", 80);
     private static final int KEYS = Integer.getInteger("quorate.keys", 90);
@@ -270,7 +272,7 @@ class LargeResponsesIT {
 
     @Test
     void proxyRefusesARangeBeyondItsShare() throws Exception {
-        int port = FreePort.next();
+        int port = Ports.next();
         try (ServerProcess proxy = spawn(
                 "proxy",
                 port,

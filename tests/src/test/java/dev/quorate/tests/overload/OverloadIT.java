@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Short form of {@code dev/test/overload}, which sets the properties for longer runs. */
 @EnabledOnOs(OS.LINUX) // measures the resident memory
+@Tag("alone")
 class OverloadIT {
     @TempDir
     Path work;

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Overloads a gRPC proxy with {@code -Xmx256m}. */
 @EnabledOnOs(OS.LINUX) // measures the resident memory
+@Tag("alone")
 class ProxyOverloadIT {
     private static final String PREFIX = "watched/";
     private static final int VALUE_BYTES = 1_400_000;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.overload;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.tests.harness.ControlGroup;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -27,8 +27,8 @@ final class Server implements AutoCloseable {
     private static final Pattern DIRECT = Pattern.compile("Other \\(reserved=\\d+KB, committed=(\\d+)KB");
     private static final Pattern PEAK = Pattern.compile("VmHWM:\\s*(\\d+) kB");
 
-    private final int port = FreePort.next();
-    private final int metricsPort = FreePort.next();
+    private final int port = Ports.next();
+    private final int metricsPort = Ports.next();
     private final Path work;
     private @Nullable ServerProcess process;
     private @Nullable Stall stall;

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Server in a small container, simulated by a control group with a memory limit. */
 @EnabledOnOs(OS.LINUX)
+@Tag("alone")
 class SmallMemoryIT {
     private static final long LIMIT_BYTES = 192L << 20;
     private static final int PUTS = 30_000;

@@ -16,7 +16,7 @@ import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -61,9 +61,9 @@ class PeerProtocolIT {
 
     private final HttpClient client = HttpClient.newHttpClient();
 
-    private final String realUrl = "http://127.0.0.1:" + FreePort.next();
-    private final String realClientUrl = "http://127.0.0.1:" + FreePort.next();
-    private final String ourUrl = "http://127.0.0.1:" + FreePort.next();
+    private final String realUrl = "http://127.0.0.1:" + Ports.next();
+    private final String realClientUrl = "http://127.0.0.1:" + Ports.next();
+    private final String ourUrl = "http://127.0.0.1:" + Ports.next();
     private final long realId = firstEightBytes((realUrl + TOKEN).getBytes(StandardCharsets.UTF_8));
     private final long ourId = firstEightBytes((ourUrl + TOKEN).getBytes(StandardCharsets.UTF_8));
     private final long clusterId = clusterIdOf(realId, ourId);

@@ -3,7 +3,7 @@ package dev.quorate.tests.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -17,8 +17,8 @@ class UnreachablePeerIT {
 
     @Test
     void logsWhyTheTransportOverGrpcCannotConnect(@TempDir Path work) throws IOException, InterruptedException {
-        String own = ServerCommand.url(FreePort.next());
-        String absent = ServerCommand.url(FreePort.next());
+        String own = ServerCommand.url(Ports.next());
+        String absent = ServerCommand.url(Ports.next());
         try (ServerProcess server = ServerCommand.quorate(work)
                 .member("a", own)
                 .cluster("a=" + own + ",b=" + absent)

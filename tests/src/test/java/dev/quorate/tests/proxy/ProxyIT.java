@@ -3,7 +3,7 @@ package dev.quorate.tests.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -95,7 +95,7 @@ class ProxyIT {
 
     private static ServerProcess spawn(
             Path program, String command, ServerProcess member, List<String> flags, Path folder) throws IOException {
-        int port = FreePort.next();
+        int port = Ports.next();
         List<String> line = new ArrayList<>(List.of(
                 program.toString(),
                 command,

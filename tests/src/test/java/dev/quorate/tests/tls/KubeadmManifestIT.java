@@ -3,10 +3,10 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -55,14 +55,14 @@ class KubeadmManifestIT {
                     CertificateSpec.named("node1").names("localhost", "node1").addresses("127.0.0.1", "::1", NODE));
         }
         apiServer = authority.issue("apiserver-etcd-client", CertificateSpec.named("kube-apiserver-etcd-client"));
-        clientPort = FreePort.next();
-        metricsPort = FreePort.next();
+        clientPort = Ports.next();
+        metricsPort = Ports.next();
         try (InputStream manifest = Objects.requireNonNull(getClass().getResourceAsStream("kubeadm-etcd.yaml"))) {
             String text = new String(manifest.readAllBytes(), StandardCharsets.UTF_8)
                     .replace("/etc/kubernetes/pki/etcd", pki.toString())
                     .replace("/var/lib/etcd", work.resolve("data").toString())
                     .replace(":2379", ":" + clientPort)
-                    .replace(":2380", ":" + FreePort.next())
+                    .replace(":2380", ":" + Ports.next())
                     .replace(":2381", ":" + metricsPort)
                     .replace("port: 2381", "port: " + metricsPort);
             Map<?, ?> pod = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(text);

@@ -3,10 +3,10 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -41,8 +41,8 @@ class MutualTlsClusterIT {
         authority = TestAuthority.create(work, "authority");
         authorityFile = authority.write("ca.crt");
         for (int i = 0; i < SIZE; i++) {
-            clientPorts.add(FreePort.next());
-            peerPorts.add(FreePort.next());
+            clientPorts.add(Ports.next());
+            peerPorts.add(Ports.next());
         }
     }
 

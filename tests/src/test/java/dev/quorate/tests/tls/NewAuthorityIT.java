@@ -9,12 +9,12 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.PemTls;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.tests.client.Relay;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -115,9 +115,9 @@ class NewAuthorityIT {
 
     /** A member behind relays, which can close its connections or lead those of peers elsewhere. */
     private final class Member {
-        final int clientPort = FreePort.next();
-        final int peerPort = FreePort.next();
-        final int metricsPort = FreePort.next();
+        final int clientPort = Ports.next();
+        final int peerPort = Ports.next();
+        final int metricsPort = Ports.next();
         final AtomicInteger peerTarget = new AtomicInteger(peerPort);
         final Relay clients = own(new Relay(() -> clientPort));
         final Relay peers = own(new Relay(peerTarget::get));
@@ -341,10 +341,10 @@ class NewAuthorityIT {
     void theProxyFollowsItsFilesAndReportsDamageWithoutAConnection() throws IOException, InterruptedException {
         Home home = new Home("proxy");
         Home upstream = new Home("upstream");
-        int port = FreePort.next();
+        int port = Ports.next();
         List<String> words = new ArrayList<>(List.of(TestPrograms.quorate().toString(), "grpc-proxy", "start"));
         words.addAll(List.of("--listen-addr=127.0.0.1:" + port, "--cacert=" + upstream.authorities));
-        words.add("--endpoints=" + url(FreePort.next()));
+        words.add("--endpoints=" + url(Ports.next()));
         words.addAll(home.flags("--"));
         ServerProcess proxy = own(ServerProcess.spawn(new ProcessBuilder(words), home.folder, port));
         proxy.awaitLine("started gRPC proxy");

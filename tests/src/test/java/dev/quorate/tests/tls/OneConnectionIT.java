@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.tls.Http2Client.Stream;
@@ -51,7 +51,7 @@ class OneConnectionIT {
         TestCertificate own =
                 authority.issue("server", CertificateSpec.named("server").addresses("127.0.0.1"));
         tls = TlsClient.with(authority.issue("root", CertificateSpec.named("root")));
-        int port = FreePort.next();
+        int port = Ports.next();
         server = ServerCommand.quorate(work)
                 .clients("https://127.0.0.1:" + port, port)
                 .flags("--cert-file=" + own.cert(), "--key-file=" + own.key())

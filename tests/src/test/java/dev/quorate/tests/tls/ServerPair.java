@@ -3,7 +3,7 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -67,8 +67,8 @@ final class ServerPair implements AutoCloseable {
     }
 
     private static Member spawn(Path program, Path work, String scheme, List<String> flags) throws IOException {
-        int client = FreePort.next();
-        int peer = FreePort.next();
+        int client = Ports.next();
+        int peer = Ports.next();
         String host = scheme + "://127.0.0.1:";
         ServerCommand command = ServerCommand.of(program, work)
                 .clients(host + client, client)

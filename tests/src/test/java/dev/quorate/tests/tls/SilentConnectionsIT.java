@@ -3,10 +3,10 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -15,10 +15,12 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that connect to a TLS port and send nothing. They must not lock out others. */
+@Tag("alone")
 class SilentConnectionsIT {
     /** Exceeds the server's limit of silent connections. */
     private static final int CONNECTIONS = 4_300;
@@ -32,7 +34,7 @@ class SilentConnectionsIT {
     void servesOthersDuringAFloodOfSilentConnections() throws IOException, InterruptedException {
         TestCertificate certificate = TestAuthority.create(work, "authority")
                 .issue("server", CertificateSpec.named("server").addresses("127.0.0.1"));
-        int port = FreePort.next();
+        int port = Ports.next();
         ServerCommand command = ServerCommand.quorate(work)
                 .clients("https://127.0.0.1:" + port, port)
                 .flags("--cert-file=" + certificate.cert(), "--key-file=" + certificate.key());

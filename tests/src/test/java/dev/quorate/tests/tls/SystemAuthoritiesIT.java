@@ -3,10 +3,10 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -36,7 +36,7 @@ class SystemAuthoritiesIT {
         String malformed = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
         Files.writeString(folder.resolve("bundle"), malformed + Files.readString(Path.of(authorityFile)));
         String missing = work.resolve("missing").toString();
-        int port = FreePort.next();
+        int port = Ports.next();
         try (ServerProcess server = ServerCommand.quorate(work)
                 .clients("https://127.0.0.1:" + port, port)
                 .flags("--cert-file=" + files.cert(), "--key-file=" + files.key(), "--client-cert-auth")

@@ -3,7 +3,7 @@ package dev.quorate.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -31,7 +31,7 @@ class TlsIT {
     @BeforeEach
     void findPrograms() throws IOException {
         etcdctl = TestPrograms.etcdctl();
-        port = FreePort.next();
+        port = Ports.next();
     }
 
     private ServerProcess start(String name, String urls, String... flags) throws IOException, InterruptedException {

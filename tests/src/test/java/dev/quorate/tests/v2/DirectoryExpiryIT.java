@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -32,7 +32,7 @@ class DirectoryExpiryIT {
             assertThat(server.send("PUT /v2/keys/d/file?ttl=500 value=x").join().status())
                     .isEqualTo(201);
         }
-        int port = FreePort.next();
+        int port = Ports.next();
         ServerCommand command = ServerCommand.quorate(work).port(port).flags("--enable-v2", "--name=m1");
         ManagedChannel channel = Rpc.channel("127.0.0.1:" + port);
         try (ServerProcess server = command.spawn()) {

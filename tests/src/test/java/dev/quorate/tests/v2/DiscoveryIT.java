@@ -3,7 +3,7 @@ package dev.quorate.tests.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -45,7 +45,7 @@ class DiscoveryIT {
         static List<Candidate> three() throws IOException {
             List<Candidate> candidates = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                candidates.add(new Candidate("m" + i, FreePort.next(), FreePort.next()));
+                candidates.add(new Candidate("m" + i, Ports.next(), Ports.next()));
             }
             return candidates;
         }

@@ -3,10 +3,10 @@ package dev.quorate.tests.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
@@ -35,8 +35,8 @@ class V2SourceTlsIT {
         TestAuthority authority = TestAuthority.create(work, "authority");
         TestCertificate own = authority.issue("source", CertificateSpec.named("localhost"));
         String options = trusting(authority.write("ca.crt"));
-        int plain = FreePort.next();
-        int secure = FreePort.next();
+        int plain = Ports.next();
+        int secure = Ports.next();
         String urls = "http://127.0.0.1:" + plain + ",https://127.0.0.1:" + secure;
         ServerCommand source = ServerCommand.quorate(work.resolve("source"))
                 .clients(urls, plain)

@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>server reflection, which etcd does not offer.
  * </ul>
  */
+@Tag("alone")
 class DifferentialIT {
     /** File system in memory, so that tests do not wait for a disk. */
     private static final File MEMORY = new File("/dev/shm");
