@@ -43,6 +43,11 @@ public final class OfflineCommands {
         return StorageCommands.create();
     }
 
+    /** Creates the command that continues a cluster without a quorum. */
+    public static Command recovery() {
+        return RecoverCommand.create();
+    }
+
     /** Creates the command that converts data of etcd's v2 API. */
     public static Command migration() {
         return V2MigrationCommand.create();

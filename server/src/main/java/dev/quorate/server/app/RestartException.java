@@ -2,6 +2,8 @@
 package dev.quorate.server.app;
 
 import java.io.Serial;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,14 @@ public final class RestartException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Creates the exception. The message says what the next startup does. */
-    public RestartException(String message, @Nullable Throwable cause) {
-        super(message, cause);
+    public RestartException(String message) {
+        super(message);
+    }
+
+    /** Returns whether a failure, or one of its first causes, asks for a restart. */
+    public static boolean isIn(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(4)
+                .anyMatch(RestartException.class::isInstance);
     }
 }

@@ -22,6 +22,7 @@ public record Actions(Metrics metrics, @Nullable AuditLog audit) {
     public enum Kind {
         FOUND,
         FORCE,
+        RESTORE,
         ADD,
         PROMOTE,
         REMOVE,

@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /** Leads the starting thread through the {@link JoinProtocol}, with a peer port that belongs to no cluster. */
@@ -22,13 +21,20 @@ public final class BlockingJoin {
     /**
      * Returns when Raft may start.
      *
-     * @param backups describes a backup of this cluster; empty if there is none
      * @param port creates a transport for a member id, with the cluster id 0
      */
-    public static void await(SeedCalls seeds, Supplier<String> backups, LongFunction<Peers> port, StartWaits waits) {
-        JoinProtocol protocol = new JoinProtocol(seeds, backups);
+    public static void await(
+            SeedCalls seeds, KnownData known, RepairSteps repair, LongFunction<Peers> port, StartWaits waits) {
+        repair.run();
+        do {
+            await(seeds, new JoinProtocol(seeds, known, repair), port, waits);
+            repair.run();
+        } while (seeds.self.isWaiting());
+    }
+
+    private static void await(SeedCalls seeds, JoinProtocol protocol, LongFunction<Peers> port, StartWaits waits) {
         await(protocol.checkRemoval(), waits);
-        if (!seeds.self.isWaiting()) {
+        if (!protocol.isWaiting()) {
             return;
         }
         Peers peers = port.apply(seeds.self.now().id());

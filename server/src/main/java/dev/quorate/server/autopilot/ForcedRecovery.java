@@ -1,111 +1,156 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
-import dev.quorate.api.model.Member;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Decides whether {@code force-new-cluster} acts, from what the other seeds report. Not thread-safe. */
+/**
+ * Decides whether {@code force-new-cluster} or {@code quoratectl recover} acts, from what the other instances report.
+ * Not thread-safe.
+ */
 final class ForcedRecovery {
     final SurvivorLog log;
+    private final @Nullable Request request; // null for the setting
+    private final boolean exports;
+    private final SeedCalls calls;
     private final LocalInstance self;
-    private final Actions actions;
-    private final SortedMap<String, Report> seeds = new TreeMap<>();
+    private final SortedMap<String, Report> others = new TreeMap<>();
+
+    private ForcedRecovery(SeedCalls calls, @Nullable Request request, SurvivorLog log) {
+        this.calls = calls;
+        this.request = request;
+        this.log = log;
+        self = calls.self;
+        exports = !self.isSeed() || log.isRemoved(log.lastIndex());
+    }
 
     /** @throws AutopilotException if this instance cannot become the only voter; nothing was written then */
-    ForcedRecovery(LocalInstance self, Actions actions) {
-        this.self = self;
-        this.actions = actions;
-        if (!self.isSeed()) {
+    static ForcedRecovery ofSetting(SeedCalls calls) {
+        if (!calls.self.isSeed()) {
             throw refusal(
-                    "this instance is no seed, and only seeds vote: remove the setting here. If the quorum is lost, force a seed"
-                            + " that has data. If none has, start"
-                            + " a copy of this data dir with force-new-cluster and without the autopilot, save a snapshot, and"
-                            + " restore that for one seed");
+                    "this instance is no seed, and only seeds vote: remove the setting here. If the quorum is lost,"
+                            + " run \"quoratectl recover\"");
         }
-        SurvivorLog stored = self.store().readLog();
-        if (stored != null && stored.isRemoved(stored.lastIndex())) {
-            throw refusal(SurvivorLog.REMOVED);
-        } else if (stored == null || !lists(stored.membersAt(stored.lastIndex()), stored.memberId())) {
+        SurvivorLog log = calls.self.store().readLog();
+        if (log != null && log.isRemoved(log.lastIndex())) {
+            throw refusal("the log has the removal of this member. Remove the setting, and run \"quoratectl recover\"");
+        } else if (log == null || !isWhole(log)) {
             throw refusal("this instance has not received the whole log of its cluster. Force another seed, or restore"
                     + " a backup");
         }
-        log = stored;
+        return new ForcedRecovery(calls, null, log);
     }
 
-    private static boolean lists(ConfState members, long id) {
-        return members.voters().contains(id) || members.learners().contains(id);
+    /** Returns null after refusing a request for which this instance has no data. */
+    static @Nullable ForcedRecovery ofRequest(SeedCalls calls, Request request, boolean hasFormat) {
+        LocalInstance self = calls.self;
+        Instance own = self.stored();
+        Repair repair = own == null ? Repair.NONE : own.repair();
+        SurvivorLog log = repair.equals(Repair.NONE) ? self.store().readLog() : null;
+        if (!hasFormat) {
+            self.store()
+                    .requests()
+                    .respond(
+                            request,
+                            State.REFUSED,
+                            "a recovery needs snapshots: add quorate-storage-bbolt to the class path");
+            return null;
+        } else if (log != null && (isWhole(log) || log.isRemoved(log.lastIndex()))) {
+            self.store().requests().respond(request, State.ACCEPTED, "listening for the other instances");
+            return new ForcedRecovery(calls, request, log);
+        }
+        String reason = switch (repair.step()) {
+            case CORRUPT -> "the data of this instance is corrupt";
+            case EXPORTED -> "this instance " + repair.file().describe() + " already";
+            default -> "this instance has no data, or has not received the whole log of its cluster";
+        };
+        self.store()
+                .requests()
+                .respond(request, State.REFUSED, reason + ". Recover another instance, or use --initial-snapshot");
+        return null;
+    }
+
+    private static boolean isWhole(SurvivorLog log) {
+        ConfState members = log.membersAt(log.lastIndex());
+        return members.voters().contains(log.memberId()) || members.learners().contains(log.memberId());
     }
 
     private static AutopilotException refusal(String reason) {
         return new AutopilotException(SurvivorLog.REFUSED + reason);
     }
 
-    /** Called for requests too: a seed that is about to force may close its port before it answers. */
-    void heard(Report report) {
-        String name = report.instance().self().name();
-        if (self.seeds().members().containsKey(name)) {
-            seeds.put(name, report);
-        }
+    /** Returns whether this instance may become the only voter. */
+    boolean isForcing() {
+        return request != Request.CHECK && !exports;
     }
 
-    /** Forces the recovery, drops it, or leaves it to the next round. */
-    void decide(SeedResponses responses, boolean hasListened) {
-        responses.answers().values().forEach(this::heard);
-        Optional<String> objection = seeds.values().stream()
-                .flatMap(seed -> objection(seed).stream())
-                .findFirst()
-                .or(this::quorum);
-        if (objection.isPresent()) {
+    /** Acts, refuses, or leaves that to the next round. Returns whether it has decided. */
+    boolean decide(SeedResponses responses, boolean hasListened) {
+        others.putAll(calls.reports(responses));
+        if (request == null) {
+            others.keySet().retainAll(self.seeds().members().keySet());
+        }
+        LogComparison logs =
+                new LogComparison(self.now(), Position.of(log, log.lastIndex()), request != null, exports, others);
+        Optional<String> objection = logs.objection().or(this::quorum);
+        if (request != null) {
+            objection = objection.or(responses::mayHideQuorum);
+            if (objection.isPresent() || hasListened) { // only then the learners have called
+                respond(request, logs, responses, objection);
+            }
+            return objection.isPresent() || hasListened;
+        } else if (objection.isPresent()) {
             self.dropForce(objection.get());
+            return true;
         } else if (!responses.refusals().isEmpty()) {
-            throw refusal("a quorum may be working, since " + responses.describe()
-                    + ". Give those seeds the same settings, or stop them");
+            throw refusal(responses.mayHideQuorum().orElseThrow());
         } else if (hasListened || responses.isComplete()) {
-            self.force(log);
-            String former = Long.toHexString(log.clusterId());
-            actions.report(
-                    Actions.Kind.FORCE,
-                    Long.toHexString(self.now().clusterId()),
-                    "no quorum of cluster " + former + " is reachable");
-            Logs.of(ForcedRecovery.class)
-                    .atWarn()
-                    .addKeyValue("former-cluster-id", former)
-                    .addKeyValue("last-index", log.lastIndex())
-                    .addKeyValue("seeds", responses.describe())
-                    .log("force-new-cluster continues with the whole log of this member, under a new cluster id."
-                            + " Writes that had not reached it are lost. Remove the setting at the next restart");
+            force(responses);
+            return true;
+        }
+        return false;
+    }
+
+    private void respond(Request asked, LogComparison logs, SeedResponses responses, Optional<String> objection) {
+        if (self.isForcing()) {
+            self.dropForce("quoratectl recover has decided in its place");
+        }
+        if (!logs.respond(self.store().requests(), asked, responses, objection)) {
+            return;
+        } else if (exports) {
+            self.export();
+        } else {
+            force(responses);
         }
     }
 
-    private Optional<String> objection(Report seed) {
-        Instance other = seed.instance();
-        History own = self.now().history();
-        String name = other.self().name();
-        Position end = other.history().end();
-        if (seed.status().hasLeader()) {
-            return Optional.of(name + " has a leader");
-        } else if (other.clusterId() != own.clusterId()) {
-            return other.history().forkFrom(own).map(fork -> name + " has the data of a later recovery");
-        } else if (end == null) {
-            return Optional.empty();
-        }
-        int order = end.compareTo(Position.of(log, log.lastIndex()));
-        if (order > 0) {
-            return Optional.of(name + " has a newer log: force that seed, or stop it to give up its last writes");
-        }
-        boolean precedes = order == 0
-                && seed.status().forcing()
-                && name.compareTo(self.config().name()) < 0;
-        return precedes ? Optional.of(name + " has the same log and the setting too") : Optional.empty();
+    private void force(SeedResponses responses) {
+        self.force(log, request == null ? Repair.NONE : Repair.of(Repair.Step.BUMP));
+        String former = Long.toHexString(log.clusterId());
+        calls.actions.report(
+                Actions.Kind.FORCE,
+                Long.toHexString(self.now().clusterId()),
+                "no quorum of cluster " + former + " is reachable");
+        Logs.of(ForcedRecovery.class)
+                .atWarn()
+                .addKeyValue("former-cluster-id", former)
+                .addKeyValue("last-index", log.lastIndex())
+                .addKeyValue("seeds", responses.describe())
+                .log((request == null ? "force-new-cluster" : "the recovery")
+                        + " continues with the whole log of this member, under a new cluster id."
+                        + " Writes that had not reached it are lost"
+                        + (request == null ? ". Remove the setting at the next restart" : ""));
     }
 
     /** A change that may not be committed makes the quorum harder to reach, so that a stuck cluster can be forced. */
@@ -117,10 +162,9 @@ final class ForcedRecovery {
         certain.retainAll(last);
         int votersMax = Math.max(voters.size(), self.seeds().members().size());
         int reachable = self.now().stage() == Stage.MEMBER && certain.contains(log.memberId()) ? 1 : 0;
-        for (Report seed : seeds.values()) {
+        for (Report seed : others.values()) {
             Instance other = seed.instance();
-            boolean votes =
-                    certain.contains(other.id()) || other.members().stream().anyMatch(row -> isVoter(row, other.id()));
+            boolean votes = certain.contains(other.id()) || other.votes();
             if (votes && other.stage() == Stage.MEMBER && other.clusterId() == log.clusterId()) {
                 voters.add(other.id());
                 reachable++;
@@ -129,9 +173,5 @@ final class ForcedRecovery {
         return reachable > Math.min(voters.size(), votersMax) / 2
                 ? Optional.of("a majority of the voters is reachable and has its data")
                 : Optional.empty();
-    }
-
-    private static boolean isVoter(Member row, long id) {
-        return row.id() == id && !row.learner();
     }
 }

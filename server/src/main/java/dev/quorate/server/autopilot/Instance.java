@@ -9,6 +9,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.History.Fork;
 import dev.quorate.server.autopilot.History.Position;
+import dev.quorate.server.backup.KnownSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param founder whether the log begins with the entries that add {@code members}
  * @param agreedSeeds the last list that all seeds have reported; empty if there is none
  * @param forceSeen whether {@code force-new-cluster} was set at the last start, so that it no longer acts
+ * @param repair what a disaster has left to do
  */
 @API(status = API.Status.INTERNAL)
 public record Instance(
@@ -32,7 +34,8 @@ public record Instance(
         List<Member> members,
         boolean founder,
         String agreedSeeds,
-        boolean forceSeen) {
+        boolean forceSeen,
+        Repair repair) {
     /** How far an instance has come. The order is stored. */
     public enum Stage {
         /** Has never belonged to a cluster. */
@@ -59,7 +62,16 @@ public record Instance(
     }
 
     Instance in(Stage next, History data, List<Member> known, boolean founds) {
-        return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen);
+        return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen, repair);
+    }
+
+    Instance with(Repair next) {
+        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, next);
+    }
+
+    /** Returns whether the instance lists itself as a voter. */
+    boolean votes() {
+        return members.stream().anyMatch(member -> member.id() == id() && !member.learner());
     }
 
     Instance with(History data) {
@@ -79,7 +91,11 @@ public record Instance(
                 .bool(5, founder)
                 .string(6, agreedSeeds)
                 .bool(7, forceSeen)
-                .varint(10, history.formerId());
+                .varint(10, history.formerId())
+                .varint(11, repair.step().ordinal())
+                .bytes(
+                        12,
+                        repair.snapshot() == null ? Bytes.EMPTY : repair.file().encode());
         history.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
         if (history.end() != null) {
             out.bytesAlways(9, new Fork(0, 0, history.end()).encode());
@@ -108,10 +124,12 @@ public record Instance(
         List<Fork> forks = new ArrayList<>();
         @Nullable Position end = null;
         long formerId = 0;
+        Repair.Step step = Repair.Step.NONE;
+        @Nullable KnownSnapshot snapshot = null;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
-                case 2 -> stage = stageOf(in.varint());
+                case 2 -> stage = constant(Stage.values(), in.varint());
                 case 3 -> clusterId = in.varint();
                 case 4 -> members = MemberRecords.decodeList(in.bytes());
                 case 5 -> founder = in.bool();
@@ -120,20 +138,22 @@ public record Instance(
                 case 8 -> forks.add(Fork.decode(in.bytes()));
                 case 9 -> end = Fork.decode(in.bytes()).end();
                 case 10 -> formerId = in.varint();
+                case 11 -> step = constant(Repair.Step.values(), in.varint());
+                case 12 -> snapshot = KnownSnapshot.decode(in.bytes());
                 default -> in.skip();
             }
         }
-        if (self == null) {
-            throw new MalformedProtoException("the instance has no member record");
+        if (self == null || (snapshot == null && (step == Repair.Step.EXPORTED || step == Repair.Step.RESTORE))) {
+            throw new MalformedProtoException("the record of the instance is incomplete");
         }
         History history = new History(clusterId, List.copyOf(forks), end, formerId);
-        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen);
+        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, new Repair(step, snapshot));
     }
 
-    private static Stage stageOf(long number) {
-        if (number < 0 || number >= Stage.values().length) {
+    private static <T> T constant(T[] values, long number) {
+        if (number < 0 || number >= values.length) {
             throw new MalformedProtoException("stage " + number + " is unknown");
         }
-        return Stage.values()[(int) number];
+        return values[(int) number];
     }
 }

@@ -2,21 +2,29 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.snapshot.SnapshotImage;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
 import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -28,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * DATA/member/autopilot       the record
  * DATA/member.removed/ID/     a former member, until its successor ID has caught up and has all of its writes
+ * DATA/backup-TIME.db         the snapshot that {@code quoratectl recover} writes if the instance cannot vote
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
@@ -38,22 +47,30 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     private final Path member;
     private final Path aside;
     private final Supplier<Runnable> locking;
-    private final BooleanSupplier holdsData;
-    private final Supplier<@Nullable SurvivorLog> reader;
+    private final Storage storage;
+    private final RecoverRequests requests;
     private Runnable unlock;
+
+    /** The store and the log in the directory. */
+    public interface Storage {
+        boolean holdsLog();
+
+        boolean holdsStore();
+
+        /** See {@link InstanceStore#withStore}. It takes the lock of the directory itself. */
+        <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);
+    }
 
     /**
      * Locks the directory until {@link #close}. Afterwards the member holds the lock, and the files stay in use.
      *
      * @param locking creates and locks {@code member}, and returns what unlocks it
-     * @param reader reads the log; it takes the lock itself
      */
-    public InstanceFolder(
-            Path data, Supplier<Runnable> locking, BooleanSupplier holdsData, Supplier<@Nullable SurvivorLog> reader) {
+    public InstanceFolder(Path data, Supplier<Runnable> locking, Storage storage, RecoverRequests requests) {
         this.data = data;
         this.locking = locking;
-        this.holdsData = holdsData;
-        this.reader = reader;
+        this.storage = storage;
+        this.requests = requests;
         member = data.resolve("member");
         aside = data.resolve("member.removed");
         unlock = locking.get();
@@ -80,15 +97,44 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
     @Override
     public boolean holdsData() {
-        return holdsData.getAsBoolean();
+        return storage.holdsLog() || storage.holdsStore();
     }
 
     @Override
-    public synchronized @Nullable SurvivorLog readLog() {
+    public @Nullable SurvivorLog readLog() {
+        return storage.holdsLog()
+                ? withStore((engine, log) -> Optional.ofNullable(log)).orElse(null)
+                : null;
+    }
+
+    @Override
+    public synchronized <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
         close();
-        SurvivorLog log = reader.get();
+        T result = storage.open(work);
         unlock = locking.get();
-        return log;
+        return result;
+    }
+
+    @Override
+    public Path saveSnapshot(String name, SnapshotImage image) {
+        Path file = data.toAbsolutePath().resolve(name);
+        try (InputStream content = image.content()) {
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            DurableFiles.write(file, out -> {
+                new DigestInputStream(content, hash).transferTo(out);
+                out.write(hash.digest());
+            });
+            return file;
+        } catch (IOException e) {
+            throw failure("write a snapshot to", e);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available", e);
+        }
+    }
+
+    @Override
+    public RecoverRequests requests() {
+        return requests;
     }
 
     @Override

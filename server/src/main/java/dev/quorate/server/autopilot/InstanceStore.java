@@ -2,9 +2,14 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.snapshot.SnapshotImage;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.StoredLog;
+import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.node.SurvivorLog;
+import java.nio.file.Path;
 import java.util.SortedMap;
+import java.util.function.BiFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +28,14 @@ public interface InstanceStore {
     /** Reads the Raft log and the members in the store, before the member starts; null if there is no log. */
     @Nullable
     SurvivorLog readLog();
+
+    /** Opens the store as {@link #readLog} does, creating it if necessary, and runs some work on it and its log. */
+    <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);
+
+    /** Writes a snapshot with its hash to a place that is never set aside, and returns that. */
+    Path saveSnapshot(String name, SnapshotImage image);
+
+    RecoverRequests requests();
 
     /** Replaces the record and the Raft log together. The new log has the ids of the record. */
     void replaceLog(Bytes record, SurvivorLog old, StoredLog next);

@@ -5,16 +5,20 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.Repair.Step;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -28,59 +32,66 @@ public final class JoinProtocol {
     /** An instance without a leader calls the seeds once per election timeout, and a call may take two. */
     private static final int LISTEN_ELECTIONS = 3;
 
-    private static final int CALLER_ELECTIONS = 10; // for which a caller with data counts as running
-
     private final SeedCalls seeds;
     private final LocalInstance self;
     private final Actions actions;
-    private final Supplier<String> backups;
-    private final @Nullable ForcedRecovery recovery;
+    private final KnownData known;
+    private final boolean hasFormat;
     private final Set<String> confirmed = new HashSet<>(); // founders that can no longer answer "empty"
     private List<Long> emptyIds = List.of(); // of the other seeds, when they were last all empty
-    private long listenMillis; // since when the peer port is open
+    private long listenMillis; // since when the peer port is open, or a recovery is pending
+    private volatile @Nullable ForcedRecovery recovery; // null once it is decided
     private volatile @Nullable Position logEnd; // read only if a forced recovery makes it matter
-    private volatile String backup = "";
+    private boolean askedByFounder; // in this round, by the first seed while it was empty; guarded by this
 
-    // Guarded by this.
-    private boolean askedByFounder; // in this round, by the first seed while it was empty
-    private String caller = ""; // the last one with data
-    private long callerMillis;
-
-    /**
-     * @param backups describes a backup of this cluster in the backup directory; empty if there is none
-     * @throws AutopilotException if {@code force-new-cluster} cannot succeed
-     */
-    public JoinProtocol(SeedCalls seeds, Supplier<String> backups) {
+    /** Throws {@link AutopilotException} if {@code force-new-cluster} cannot succeed. */
+    public JoinProtocol(SeedCalls seeds, KnownData known, RepairSteps repair) {
         this.seeds = seeds;
-        this.backups = backups;
+        this.known = known;
+        hasFormat = repair.hasFormat();
         self = seeds.self;
         actions = seeds.actions;
-        recovery = self.isForcing() ? new ForcedRecovery(self, actions) : null;
-        if (recovery != null) {
-            SurvivorLog log = recovery.log;
+        if (self.store().requests().pending().equals(Optional.of(Request.RECOVER))) {
+            begin(ForcedRecovery.ofRequest(seeds, Request.RECOVER, hasFormat));
+        }
+        if (recovery == null && self.isForcing()) {
+            begin(ForcedRecovery.ofSetting(seeds));
+        }
+        known.refresh(false);
+        seeds.reportWith(this::state);
+    }
+
+    private void begin(@Nullable ForcedRecovery next) {
+        if (next != null) {
+            SurvivorLog log = next.log;
             logEnd = Position.of(log, log.lastIndex());
             if (self.stored() == null || self.now().stage() == Stage.MEMBER) {
                 self.adopt(log.memberId(), log.clusterId(), log.rows().member(log.memberId()));
             }
+            listenMillis = seeds.millis();
+            recovery = next;
         }
-        lookForBackup();
-        seeds.reportWith(this::state);
+    }
+
+    /** Returns whether {@link #await} has to be called. */
+    public boolean isWaiting() {
+        return recovery != null || (self.isWaiting() && !self.hasRepair());
     }
 
     private Report state() {
-        return new Report(self.now().with(history()), new Report.Status(false, true, self.isForcing()));
+        ForcedRecovery pending = recovery;
+        return new Report(
+                self.now().with(history()), new Report.Status(false, true, pending != null && pending.isForcing()));
     }
 
     private History history() {
         return self.now().history().endingAt(logEnd);
     }
 
-    /**
-     * Asks once whether a member was removed while it was away. If so, it {@linkplain LocalInstance#isWaiting waits}.
-     */
+    /** Asks once whether a member was removed while it was away. If so, it {@linkplain #isWaiting waits}. */
     public CompletableFuture<Void> checkRemoval() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (self.stored() == null || self.isWaiting()) {
+        if (self.stored() == null || isWaiting()) {
             done.complete(null);
         }
         round(done, survey -> {
@@ -93,7 +104,9 @@ public final class JoinProtocol {
     /** Takes a new id if the old one was removed, by its cluster or by a forced recovery that has all of its writes. */
     private boolean leaveIfRemoved(SeedResponses survey) {
         if (logEnd == null && survey.reportsForkOf(history())) {
-            SurvivorLog log = self.store().readLog();
+            SurvivorLog log = self.now().repair().step() == Step.CORRUPT
+                    ? null
+                    : self.store().readLog();
             logEnd = log == null ? Position.START : Position.of(log, log.lastWriteIndex());
         }
         boolean leaves =
@@ -104,7 +117,10 @@ public final class JoinProtocol {
         return leaves;
     }
 
-    /** Completes when Raft may start. Meanwhile, calls of other instances must reach {@link #answer}. */
+    /**
+     * Completes when Raft may start, or a repair is due. Meanwhile, calls of other instances must reach
+     * {@link #answer}.
+     */
     public CompletableFuture<Void> await() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         listenMillis = seeds.millis();
@@ -116,35 +132,17 @@ public final class JoinProtocol {
         return seeds.serve(request, report -> {
             Instance asking = report.instance();
             askedByFounder |= asking.stage() == Stage.EMPTY && isFirstSeed(asking);
-            if (asking.hasData()) {
-                caller = asking.self().name();
-                callerMillis = seeds.millis();
-            }
-            if (recovery != null) {
-                recovery.heard(report);
-            }
-            return state().asResponse(false, asking.hasData() ? "" : knownData());
+            return asking.hasData() ? state() : known.addTo(state());
         });
     }
 
-    private void lookForBackup() {
-        backup = self.stored() != null && self.now().stage() == Stage.EMPTY && self.isSeed() ? backups.get() : "";
-    }
-
-    /** Returns why this seed objects to the bootstrap of an empty cluster; otherwise an empty text. */
-    private synchronized String knownData() {
-        if (self.now().stage() != Stage.EMPTY) {
-            return "";
+    /** Returns what the seeds would bootstrap from, if all are empty. */
+    private BootstrapSource source(SeedResponses survey) {
+        SortedMap<String, Report> all = new TreeMap<>(survey.answers());
+        if (self.isSeed()) {
+            all.put(self.config().name(), known.addTo(state()));
         }
-        return caller.isEmpty() || seeds.millis() - callerMillis > CALLER_ELECTIONS * self.electionMillis()
-                ? backup
-                : "is called by " + caller + ", which has data";
-    }
-
-    private boolean objectsToBootstrap(SeedResponses survey) {
-        return !knownData().isEmpty()
-                || survey.answers().values().stream()
-                        .anyMatch(seed -> !seed.obstacle().isEmpty());
+        return BootstrapSource.of(all);
     }
 
     private boolean hasListened() {
@@ -154,9 +152,15 @@ public final class JoinProtocol {
     private synchronized void repeat(CompletableFuture<Void> done) {
         askedByFounder = false;
         round(done, survey -> {
-            lookForBackup();
+            known.refresh(areAllEmpty(survey));
             advance(survey);
-            if (self.isWaiting()) {
+            if (recovery == null && isWaiting()) {
+                self.store()
+                        .requests()
+                        .pending()
+                        .ifPresent(request -> begin(ForcedRecovery.ofRequest(seeds, request, hasFormat)));
+            }
+            if (isWaiting()) {
                 reportWait(survey);
                 seeds.timer.schedule(() -> repeat(done), self.electionMillis() / 3, TimeUnit.MILLISECONDS);
             } else {
@@ -167,19 +171,38 @@ public final class JoinProtocol {
     }
 
     private void reportWait(SeedResponses survey) {
-        if (areAllEmpty(survey) && objectsToBootstrap(survey)) {
-            String own = knownData().isEmpty() ? "" : ", but " + knownData();
-            seeds.waitFor("an operator, since a new cluster would not have the known data: "
-                    + self.config().name()
-                    + " is empty" + own + (survey.answers().isEmpty() ? "" : "; " + survey.describe())
-                    + ". To keep that data, take a backup or a snapshot of that instance, stop all instances and move their"
-                    + " data dirs away. Then run \"quoratectl snapshot restore\" for one seed, with only that seed in its"
-                    + " --initial-cluster and a new --initial-cluster-token, and start all with their usual settings. To start"
-                    + " empty, move the backups away and stop the instances that have data");
-        } else if (!self.isForcing() && (hasListened() || !areAllEmpty(survey))) {
+        Report own = known.addTo(state());
+        boolean bootstraps = areAllEmpty(survey);
+        String obstacle = bootstraps && survey.answers().values().stream().noneMatch(KnownData::isReading)
+                ? source(survey).obstacle()
+                : "";
+        if (!obstacle.isEmpty()) {
+            failIfMissing(own, survey);
+            seeds.waitFor(
+                    "an operator, since " + obstacle + ": " + self.config().name() + " " + SeedResponses.describe(own)
+                            + (survey.answers().isEmpty() ? "" : "; " + survey.describe())
+                            + ". To keep that data, run \"quoratectl recover\" on each instance that has data, and start all seeds with"
+                            + " --initial-snapshot set to the latest snapshot or to the backup directory. To give data up, move those"
+                            + " backups away and stop those instances. See docs/operators/disaster-recovery.md");
+        } else if (recovery == null && (hasListened() || !bootstraps)) {
             boolean founds = self.now().stage() != Stage.REJOINING
                     && survey.instances().noneMatch(seed -> seed.stage() == Stage.MEMBER);
             seeds.waitFor(founds ? "all seeds" : "a leader that admits this instance", survey);
+        }
+    }
+
+    /** A path may be missing only if another seed has the named file. */
+    private void failIfMissing(Report own, SeedResponses survey) {
+        if (survey.answers().values().stream()
+                .allMatch(seed -> seed.obstacle().isEmpty() == seed.snapshots().isEmpty()
+                        && seed.snapshots().stream().noneMatch(file -> file.kind() == KnownSnapshot.Kind.NAMED))) {
+            own.snapshots().stream()
+                    .filter(file -> file.kind() == KnownSnapshot.Kind.MISSING)
+                    .findFirst()
+                    .ifPresent(file -> {
+                        throw new AutopilotException("no cluster is bootstrapped, since initial-snapshot " + file.path()
+                                + " does not exist: correct the setting, or mount its volume");
+                    });
         }
     }
 
@@ -199,10 +222,13 @@ public final class JoinProtocol {
     }
 
     private synchronized void advance(SeedResponses survey) {
-        if (recovery != null && self.isForcing()) {
-            recovery.decide(survey, hasListened());
-            if (!self.isForcing() && self.now().clusterId() == recovery.log.clusterId()) {
-                leaveIfRemoved(survey);
+        ForcedRecovery pending = recovery;
+        if (pending != null) {
+            if (pending.decide(survey, hasListened())) {
+                recovery = null;
+                if (self.now().clusterId() == pending.log.clusterId() && !self.hasRepair()) {
+                    leaveIfRemoved(survey);
+                }
             }
             return;
         }
@@ -220,11 +246,10 @@ public final class JoinProtocol {
             confirm(survey);
         } else if (listing.isPresent() && listing.get().stage() == Stage.FOUNDING) {
             if (!askedByFounder) { // otherwise the list may be that of a founder that was wiped since
-                self.enter(
-                        Stage.FOUNDING,
-                        History.of(listing.get().clusterId()),
+                enterFounding(
+                        listing.get().clusterId(),
                         listing.get().members(),
-                        true);
+                        listing.get().repair());
                 confirm(survey);
             }
         } else if (listing.isPresent()) {
@@ -232,7 +257,9 @@ public final class JoinProtocol {
         } else if (isFirstSeed(own) && areAllEmpty(survey)) {
             // Between two such rounds all were empty at once, so no seed can pass on an earlier founding.
             List<Long> ids = survey.instances().map(Instance::id).toList();
-            if (ids.equals(emptyIds) && hasListened() && !objectsToBootstrap(survey)) {
+            if (ids.equals(emptyIds)
+                    && hasListened()
+                    && source(survey).obstacle().isEmpty()) {
                 found(survey);
                 confirm(survey);
             }
@@ -250,14 +277,31 @@ public final class JoinProtocol {
                         .allMatch(seed -> seed.stage() == Stage.EMPTY);
     }
 
+    /** With a snapshot, only the seed that has it votes at first. */
     private void found(SeedResponses survey) {
+        BootstrapSource source = source(survey);
+        KnownSnapshot snapshot = source.snapshot();
         List<Member> founders = Stream.concat(Stream.of(self.now()), survey.instances())
                 .map(Instance::self)
-                .map(seed -> new Member(seed.id(), seed.name(), seed.peerUrls(), List.of(), false))
+                .map(seed -> new Member(
+                        seed.id(),
+                        seed.name(),
+                        seed.peerUrls(),
+                        List.of(),
+                        snapshot != null && !seed.name().equals(source.holder())))
                 .toList();
         long clusterId = self.nextId();
-        self.enter(Stage.FOUNDING, History.of(clusterId), founders, true);
-        actions.report(Actions.Kind.FOUND, Long.toHexString(clusterId), "all seeds are empty");
+        enterFounding(clusterId, founders, snapshot == null ? Repair.NONE : new Repair(Step.RESTORE, snapshot));
+        actions.report(
+                Actions.Kind.FOUND,
+                Long.toHexString(clusterId),
+                "all seeds are empty"
+                        + (snapshot == null ? "" : ", and " + source.holder() + " " + snapshot.describe()));
+    }
+
+    private void enterFounding(long clusterId, List<Member> founders, Repair repair) {
+        setAside();
+        self.enter(Stage.FOUNDING, History.of(clusterId), founders, repair.equals(Repair.NONE), repair);
     }
 
     /**
@@ -272,20 +316,31 @@ public final class JoinProtocol {
         if (confirmed.size() >= own.members().size() - 1
                 || survey.instances().anyMatch(seed -> seed.stage() == Stage.MEMBER)) {
             self.agree();
-            self.enter(Stage.MEMBER, own.history(), own.members(), true);
+            self.enter(
+                    Stage.MEMBER,
+                    own.history(),
+                    own.members(),
+                    own.founder(),
+                    own.votes() ? own.repair() : Repair.NONE);
         }
     }
 
     private void join(Instance member) {
+        setAside();
+        self.enter(Stage.MEMBER, member.history().endingAt(null), member.members(), false, Repair.NONE);
+        self.agree(); // the leader has acted
+    }
+
+    private void setAside() {
         if (self.store().holdsData()) {
-            if (logEnd != null) { // proves later that the new history has all writes of this data
-                self.enter(Stage.REJOINING, history(), List.of(), false);
+            Instance own = self.now();
+            if (logEnd != null
+                    && own.stage() == Stage.REJOINING) { // proves later that the new history has all its writes
+                self.enter(Stage.REJOINING, history(), List.of(), false, own.repair());
             }
-            self.store().setAside(self.now().id());
+            self.store().setAside(own.id());
             actions.report(Actions.Kind.SET_ASIDE, self.config().name(), "this member was removed, and joins again");
         }
         logEnd = null;
-        self.enter(Stage.MEMBER, member.history().endingAt(null), member.members(), false);
-        self.agree(); // the leader has acted
     }
 }

@@ -1,20 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
+import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.AutopilotDecision;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.Repair.Step;
+import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +41,11 @@ public final class LocalInstance {
     /**
      * Reads the record, or stores a random id in an empty directory.
      *
+     * @param membersAt asks the member at a peer URL for its list of members; blocks
      * @throws AutopilotException if the directory is damaged or belongs to another instance
      */
-    public LocalInstance(MemberConfig config, InstanceStore store, LongSupplier random) {
+    public LocalInstance(
+            MemberConfig config, InstanceStore store, LongSupplier random, Function<String, List<Member>> membersAt) {
         this.config = config;
         this.store = store;
         this.random = random;
@@ -41,19 +53,29 @@ public final class LocalInstance {
         Bytes record = store.read();
         Instance stored = record == null ? null : decode(record);
         boolean flag = config.cluster().forceNew();
-        if (store.holdsData()) {
+        boolean repairs = stored != null && !stored.repair().equals(Repair.NONE);
+        if (store.holdsData() && !repairs) {
             instance = stored != null && stored.hasData() ? stored : null;
             forcing = flag && (stored == null || !stored.forceSeen());
         } else if (stored != null) {
             instance = stored;
         } else {
-            drawId(store.readAside().values().stream()
-                    .map(aside -> decode(aside).history())
-                    .max(Comparator.comparingInt(history -> history.forks().size()))
-                    .orElse(History.of(0)));
+            drawId(
+                    store.readAside().values().stream()
+                            .map(aside -> decode(aside).history())
+                            .max(Comparator.comparingInt(
+                                    history -> history.forks().size()))
+                            .orElse(History.of(0)),
+                    Repair.NONE);
+        }
+        if (instance != null && !hasOwnUrls(now().self().peerUrls())) {
+            move(membersAt);
         }
         if (flag && !forcing) {
-            dropForce(store.holdsData() ? "it was set at the previous start too" : "this instance has no data");
+            dropForce(
+                    store.holdsData() && !repairs
+                            ? "it was set at the previous start too"
+                            : "this instance has no data that it could continue");
         } else if (!flag && instance != null && now().forceSeen()) {
             update(now());
         }
@@ -66,19 +88,64 @@ public final class LocalInstance {
                     "the file \"autopilot\" in data dir " + config.storage().dataDir()
                             + " is damaged: delete the data dir if the cluster has a leader, and this instance joins again");
         }
-        checkOwner(stored.self());
+        checkName(stored.self());
         return stored;
     }
 
-    private void checkOwner(Member owner) {
-        boolean sameName = owner.name().isEmpty() || owner.name().equals(config.name());
-        if (!sameName
-                || !Set.copyOf(owner.peerUrls()).equals(Set.copyOf(member(0).peerUrls()))) {
-            throw new AutopilotException("data dir " + config.storage().dataDir() + " belongs to "
-                    + AutopilotDecision.describe(owner) + ", not to " + config.name() + " at "
-                    + String.join(",", member(0).peerUrls())
-                    + ": start with that name and URL, or delete the data dir if it is a copy");
+    private void checkName(Member owner) {
+        if (!owner.name().isEmpty() && !owner.name().equals(config.name())) {
+            throw belongsTo(owner, "start with that name and URL, or move the data dir away if it is a copy");
         }
+    }
+
+    private AutopilotException belongsTo(Member owner, String remedy) {
+        return new AutopilotException("data dir " + config.storage().dataDir() + " belongs to "
+                + AutopilotDecision.describe(owner) + ", not to " + config.name() + " at "
+                + String.join(",", member(0).peerUrls()) + ": " + remedy);
+    }
+
+    private AutopilotException otherUrls(Member owner) {
+        return belongsTo(
+                owner,
+                "start with that URL, or first change it with \"quoratectl member update "
+                        + Long.toHexString(owner.id()) + " --peer-urls="
+                        + String.join(",", member(0).peerUrls()) + "\"");
+    }
+
+    private boolean hasOwnUrls(List<String> urls) {
+        return Set.copyOf(urls).equals(Set.copyOf(member(0).peerUrls()));
+    }
+
+    /** Follows a change of the peer URLs. Unless the cluster knows of it, the directory may be a copy. */
+    private void move(Function<String, List<Member>> membersAt) {
+        Instance old = now();
+        if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
+            drawId(old.history(), old.repair());
+        } else if (old.stage() == Stage.MEMBER && wasUpdated(old.id(), membersAt)) {
+            update(old, member(old.id()), old.agreedSeeds());
+        } else if (isSeed()) {
+            throw otherUrls(old.self());
+        } else {
+            Logs.of(LocalInstance.class).warn("the peer URL of this learner has changed, so it joins as a new member");
+            removed();
+        }
+    }
+
+    /** The leader calls the new URL at once, so the update may have missed the log of this member. */
+    private boolean wasUpdated(long id, Function<String, List<Member>> membersAt) {
+        SurvivorLog log = store.readLog();
+        if (log != null && hasOwnUrls(log.peerUrls())) {
+            return true;
+        }
+        Stream<String> stored = Stream.ofNullable(log)
+                .flatMap(known -> known.rows().members().stream())
+                .filter(row -> row.id() != id)
+                .flatMap(row -> row.peerUrls().stream());
+        return Stream.concat(stored, seeds.members().values().stream().flatMap(List::stream))
+                .distinct()
+                .filter(url -> !member(id).peerUrls().contains(url))
+                .flatMap(url -> membersAt.apply(url).stream())
+                .anyMatch(row -> row.id() == id && hasOwnUrls(row.peerUrls()));
     }
 
     private Member member(long id) {
@@ -98,6 +165,13 @@ public final class LocalInstance {
         return forcing || (now != null && now.stage() != Stage.MEMBER);
     }
 
+    /** Returns whether {@link RepairSteps} has work to do. */
+    public boolean hasRepair() {
+        Instance now = instance;
+        Step step = now == null ? Step.NONE : now.repair().step();
+        return step == Step.BUMP || step == Step.EXPORT || (step == Step.RESTORE && now().stage() == Stage.MEMBER);
+    }
+
     /**
      * Records the ids that Raft starts with. They are new if the log was written without the autopilot.
      *
@@ -108,9 +182,12 @@ public final class LocalInstance {
         Instance now = instance;
         if (now == null || now.id() != memberId || now.clusterId() != clusterId) {
             if (row != null) {
-                checkOwner(row);
+                checkName(row);
+                if (!hasOwnUrls(row.peerUrls())) {
+                    throw otherUrls(row);
+                }
             }
-            update(new Instance(member(memberId), Stage.MEMBER, History.of(clusterId), List.of(), false, "", false));
+            update(fresh(memberId, Stage.MEMBER, History.of(clusterId), Repair.NONE));
         }
     }
 
@@ -120,13 +197,66 @@ public final class LocalInstance {
     }
 
     /** Continues a log alone, under a new cluster id. */
-    synchronized void force(SurvivorLog log) {
+    synchronized void force(SurvivorLog log, Repair repair) {
         History forked = now().history().forkedAt(log, log.lastIndex(), nextId());
-        Instance next =
-                new Instance(member(log.memberId()), Stage.MEMBER, forked, List.of(), false, now().agreedSeeds(), true);
+        Instance next = new Instance(
+                member(log.memberId()),
+                Stage.MEMBER,
+                forked,
+                List.of(),
+                false,
+                now().agreedSeeds(),
+                config.cluster().forceNew(),
+                repair);
         store.replaceLog(next.encode(), log, log.wholeAlone());
         instance = next;
         forcing = false;
+    }
+
+    /** Ends a repair with a log that begins at the store. */
+    synchronized void restartLog(SurvivorLog log) {
+        Instance next = now().with(Repair.NONE);
+        store.replaceLog(next.encode(), log, log.log());
+        instance = next;
+    }
+
+    /** Gives up the id, since the store is about to get entries that may not be committed. */
+    synchronized void export() {
+        leave(Repair.of(Step.EXPORT));
+    }
+
+    synchronized void exported(KnownSnapshot file) {
+        drawId(History.of(0), new Repair(Step.EXPORTED, file));
+    }
+
+    /**
+     * Gives up the id if a failure shows that the data is corrupt, and other members can replace it.
+     *
+     * @return the failure to report
+     */
+    public synchronized Throwable onFailure(Throwable cause) {
+        Instance now = instance;
+        if (now == null
+                || !ChecksumException.isIn(cause)
+                || !now.hasData()
+                || now.repair().step() == Step.RESTORE
+                || now.repair().step() == Step.CORRUPT
+                || !new MemberSettings(0, 0, config).isReplaceable()) {
+            return cause;
+        }
+        for (Map.Entry<String, Bytes> aside : store.readAside().entrySet()) {
+            Instance old = Instance.tryDecode(aside.getValue());
+            if (old != null && old.repair().step() == Step.CORRUPT) {
+                return new AutopilotException(
+                        "the data of this member is corrupt a second time. Check the disk, and delete " + aside.getKey()
+                                + " to let the next startup replace the member. Cause: " + FailureText.of(cause));
+            }
+        }
+        forcing = false;
+        leave(Repair.of(Step.CORRUPT));
+        return new RestartException(
+                "the data of this member is corrupt, so it joins as a new member and keeps that data: check the disk. Cause: "
+                        + FailureText.of(cause).replace(". " + WalDamagedException.REMEDY, ""));
     }
 
     /** Records that {@code force-new-cluster} has no effect, so that it has none at a later start either. */
@@ -143,26 +273,35 @@ public final class LocalInstance {
 
     /** Called when the id was removed from the cluster. The data stays until a leader has accepted the new id. */
     public synchronized void removed() {
-        drawId(now().stage() == Stage.MEMBER ? now().history().leftBy(now().id()) : now().history());
+        Step step = now().repair().step();
+        leave(step == Step.CORRUPT || step == Step.EXPORTED ? now().repair() : Repair.NONE);
     }
 
-    private void drawId(History history) {
-        Stage stage = history.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING;
-        update(new Instance(member(nextId()), stage, history.endingAt(null), List.of(), false, "", false));
+    private void leave(Repair repair) {
+        drawId(now().stage() == Stage.MEMBER ? now().history().leftBy(now().id()) : now().history(), repair);
+    }
+
+    private void drawId(History history, Repair repair) {
+        update(fresh(
+                nextId(), history.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING, history.endingAt(null), repair));
+    }
+
+    private Instance fresh(long id, Stage stage, History history, Repair repair) {
+        return new Instance(member(id), stage, history, List.of(), false, "", false, repair);
     }
 
     long nextId() {
         return MemberIds.ofRandom(random.getAsLong());
     }
 
-    synchronized void enter(Stage stage, History history, List<Member> members, boolean founder) {
-        update(now().in(stage, history, members, founder));
+    synchronized void enter(Stage stage, History history, List<Member> members, boolean founder, Repair repair) {
+        update(now().in(stage, history, members, founder).with(repair));
     }
 
     /** Records that all seeds have reported the list of this instance. */
     synchronized void agree() {
         if (!hasAgreed(now())) {
-            update(now(), seeds.toString());
+            update(now(), now().self(), seeds.toString());
         }
     }
 
@@ -178,13 +317,20 @@ public final class LocalInstance {
     }
 
     private void update(Instance next) {
-        update(next, next.agreedSeeds());
+        update(next, next.self(), next.agreedSeeds());
     }
 
-    private void update(Instance from, String agreedSeeds) {
+    private void update(Instance from, Member owner, String agreedSeeds) {
         boolean forceSeen = config.cluster().forceNew() && !forcing;
         Instance next = new Instance(
-                from.self(), from.stage(), from.history(), from.members(), from.founder(), agreedSeeds, forceSeen);
+                owner,
+                from.stage(),
+                from.history(),
+                from.members(),
+                from.founder(),
+                agreedSeeds,
+                forceSeen,
+                from.repair());
         store.write(next.encode());
         instance = next;
     }

@@ -9,10 +9,14 @@ import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.replication.Replication;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +44,7 @@ public final class MemberAutopilot {
     private volatile @Nullable MembershipReconciler duties;
     private volatile boolean applying = true;
     private volatile boolean keepsOldData;
+    private volatile boolean responding; // to quoratectl recover
 
     // Confined to the timer.
     private long ticks;
@@ -82,11 +87,17 @@ public final class MemberAutopilot {
         return own.founder() ? own.members() : List.of();
     }
 
-    /** Called when the member stops because it was removed. Its next start joins again. */
-    public void removed() {
-        if (!self.isWaiting()) {
+    /**
+     * Called when the member stops. After a removal or a corruption, its next start joins again. Returns what to
+     * report.
+     */
+    public Throwable onFailure(Throwable cause) {
+        if (self.isWaiting()) {
+            return cause;
+        } else if (cause instanceof MemberRemovedException) {
             self.removed();
         }
+        return self.onFailure(cause);
     }
 
     private boolean hasLeader(ConsensusStatus status) {
@@ -133,6 +144,15 @@ public final class MemberAutopilot {
             applying = !published.isDone() || status.appliedIndex() < earlierCommitIndex;
             earlierCommitIndex = status.commitIndex();
             seeds.problems.expire();
+            if (leading.refusesJoins() && self.seeds().members().size() > 1) {
+                seeds.problems.report(
+                        "no member can be replaced, since authentication is enabled and the peers have no verified certificates",
+                        MembershipReconciler.PEER_TLS_REMEDY);
+            }
+            if (!responding) {
+                responding = true;
+                member.runMaintenance(this::lookForRequest);
+            }
         }
         if (keepsOldData && ticks % (ELECTIONS_BETWEEN_CHECKS * TICKS_PER_ELECTION) == 0) {
             keepsOldData = false;
@@ -161,11 +181,46 @@ public final class MemberAutopilot {
         }
     }
 
+    private void lookForRequest() {
+        Request request = self.store().requests().pending().orElse(null);
+        if (request == null) {
+            responding = false;
+        } else {
+            seeds.timer.execute(() -> seeds.survey(survey -> member.runMaintenance(() -> respond(request, survey))));
+        }
+    }
+
+    /** A recovery needs the log of a stopped member, so the next startup decides on it, with all checks. */
+    private void respond(Request request, SeedResponses survey) {
+        Report now = state();
+        Position end = now.instance().history().end();
+        if (end == null || self.store().requests().pending().orElse(null) != request) {
+            responding = false;
+            return;
+        }
+        LogComparison logs = new LogComparison(now.instance(), end, true, !self.isSeed(), seeds.reports(survey));
+        Optional<String> objection = now.status().hasLeader()
+                ? Optional.of("this instance has a leader")
+                : logs.objection().or(survey::mayHideQuorum);
+        if (request == Request.RECOVER && objection.isEmpty()) {
+            self.store().requests().respond(request, State.ACCEPTED, "restarting the member");
+            faults.fail(new RestartException("quoratectl recover has asked for a recovery"));
+        } else {
+            logs.respond(self.store().requests(), request, survey, objection);
+            responding = false;
+        }
+    }
+
     /** Deletes the data that was set aside, unless it may have the last copy of a write. Called after the catch-up. */
     private void deleteOldData() {
         self.store().readAside().forEach((place, record) -> {
             Instance old = Instance.tryDecode(record);
-            if (old != null && hasAllWritesOf(old.history())) {
+            if (old != null && old.repair().step() == Repair.Step.CORRUPT) {
+                keepsOldData = true;
+                seeds.problems.report(
+                        place + " is kept, since it is corrupt",
+                        "check the disk, and then delete that directory. Until then, a second corruption stops this member");
+            } else if (old != null && hasAllWritesOf(old.history())) {
                 self.store().deleteAside(place);
                 actions.report(Actions.Kind.DELETE_OLD_DATA, own.self().name(), "the new member has caught up");
             } else {
@@ -188,9 +243,12 @@ public final class MemberAutopilot {
         boolean settled = leaderlessTicks >= ELECTIONS_BEFORE_CONFLICT * TICKS_PER_ELECTION;
         if (leaderlessTicks == 0 || self.isWaiting()) {
             return;
-        } else if (survey.reportsRemoval()
-                || (settled && survey.supersedes(state().instance().history()))) {
+        } else if (survey.reportsRemoval()) {
             faults.fail(new MemberRemovedException());
+            return;
+        } else if (settled && survey.supersedes(state().instance().history())) {
+            faults.fail(
+                    new MemberRemovedException().initCause(new RestartException("it joins the cluster of a recovery")));
             return;
         } else if (settled) {
             survey.conflict(own).ifPresent(faults::fail);

@@ -29,6 +29,10 @@ import org.slf4j.Logger;
 
 /** Gathers the view of a leader, and carries out the {@link AutopilotDecision}, one change at a time. Thread-safe. */
 final class MembershipReconciler {
+    static final String PEER_TLS_REMEDY =
+            "give all instances https peer URLs, peer-trusted-ca-file and peer-client-cert-auth,"
+                    + " see \"Change the peer URLs\" in docs/operators/autopilot.md";
+
     private static final Logger LOG = Logs.of(MembershipReconciler.class);
     private static final int STABLE_ELECTIONS = 3;
     private static final int APPLICANT_ELECTIONS = 5;
@@ -76,9 +80,8 @@ final class MembershipReconciler {
         AutopilotDecision now = view;
         if (now == null || (other.stage() != Stage.EMPTY && other.stage() != Stage.REJOINING)) {
             return "";
-        } else if (member.isAuthEnabled() && !verifiesPeers(self.config().peers())) {
-            return "with authentication enabled, a join needs a verified certificate: give all instances https peer"
-                    + " URLs, peer-trusted-ca-file and peer-client-cert-auth";
+        } else if (refusesJoins()) {
+            return "with authentication enabled, a join needs a verified certificate: " + PEER_TLS_REMEDY;
         }
         Member learner =
                 new Member(other.id(), other.self().name(), other.self().peerUrls(), List.of(), true);
@@ -86,6 +89,10 @@ final class MembershipReconciler {
             applicants.put(other.id(), new Applicant(learner, seeds.millis()));
         }
         return hindrance.isEmpty() ? now.obstacle(learner).orElse("") : hindrance;
+    }
+
+    boolean refusesJoins() {
+        return member.isAuthEnabled() && !verifiesPeers(self.config().peers());
     }
 
     private static boolean verifiesPeers(PeerConfig peers) {
@@ -139,9 +146,14 @@ final class MembershipReconciler {
         boolean paused = last != null && (!agreed || !last.refusals().isEmpty());
         // An idle cluster is not asked. Before a change it is, since a seed may have turned the autopilot off.
         boolean due = !fresh && (last == null || paused || action.isPresent());
-        // A seed that does not vote may have applied its log by now, or belong to another history.
-        boolean lacksVoters =
-                member.membership().voters().size() < self.seeds().members().size();
+        // A seed that does not vote may have applied its log by now, or belong to another history. During a change of
+        // the seeds, one that is out of contact may be empty and alone in its list, so it must learn of this cluster.
+        boolean lacksVoters = decision.peers().stream()
+                        .filter(peer -> peer.inContact() && !peer.member().learner())
+                        .count()
+                < Math.max(
+                        member.membership().voters().size(),
+                        self.seeds().members().size());
         if (!asking && (due || (lacksVoters && now - surveyMillis >= self.electionMillis()))) {
             asking = true;
             seeds.survey(this::surveyed);

@@ -4,6 +4,9 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.backup.KnownSnapshot;
+import java.util.ArrayList;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -15,9 +18,17 @@ import org.apiguardian.api.API;
  * @param removed whether the id in the request was removed from the cluster
  * @param obstacle why the leader does not admit the sender of the request, or why an empty seed objects to a bootstrap;
  *     otherwise empty
+ * @param snapshots the files that an empty seed knows of, if they are its only obstacle
  */
 @API(status = API.Status.INTERNAL)
-public record Report(Instance instance, Status status, String seeds, String token, boolean removed, String obstacle) {
+public record Report(
+        Instance instance,
+        Status status,
+        String seeds,
+        String token,
+        boolean removed,
+        String obstacle,
+        List<KnownSnapshot> snapshots) {
     /** Name of the call. */
     public static final String CALL = "autopilot";
 
@@ -27,19 +38,28 @@ public record Report(Instance instance, Status status, String seeds, String toke
      * @param hasLeader it leads, or is connected to a leader
      * @param applying it has not applied the log that it has received
      * @param forcing it is about to force a recovery
+     * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
      */
-    record Status(boolean hasLeader, boolean applying, boolean forcing) {}
+    record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers) {
+        Status(boolean hasLeader, boolean applying, boolean forcing) {
+            this(hasLeader, applying, forcing, true);
+        }
+    }
 
     Report(Instance instance, Status status) {
-        this(instance, status, "", "", false, "");
+        this(instance, status, "", "", false, "", List.of());
     }
 
     Report asRequest(String ownSeeds, String ownToken) {
-        return new Report(instance, status, ownSeeds, ownToken, false, "");
+        return new Report(instance, status, ownSeeds, ownToken, false, "", List.of());
     }
 
     Report asResponse(boolean callerRemoved, String reason) {
-        return new Report(instance, status, "", "", callerRemoved, reason);
+        return new Report(instance, status, "", "", callerRemoved, reason, List.of());
+    }
+
+    Report with(List<KnownSnapshot> known) {
+        return new Report(instance, status, seeds, token, removed, obstacle, known);
     }
 
     /** Returns whether two instances have different histories, and neither may join the other. */
@@ -62,7 +82,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
     }
 
     Bytes encode() {
-        return new ProtoWriter()
+        ProtoWriter out = new ProtoWriter()
                 .bytes(1, instance.encode())
                 .string(2, seeds)
                 .string(3, token)
@@ -71,7 +91,9 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 .bool(6, status.hasLeader)
                 .bool(7, status.applying)
                 .bool(8, status.forcing)
-                .toBytes();
+                .bool(9, status.recovers);
+        snapshots.forEach(file -> out.bytesAlways(10, file.encode()));
+        return out.toBytes();
     }
 
     /** Throws an unchecked exception if the bytes are no report. */
@@ -84,6 +106,8 @@ public record Report(Instance instance, Status status, String seeds, String toke
         boolean hasLeader = false;
         boolean applying = false;
         boolean forcing = false;
+        boolean recovers = false;
+        List<KnownSnapshot> snapshots = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> instance = in.bytes();
@@ -94,10 +118,12 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 case 6 -> hasLeader = in.bool();
                 case 7 -> applying = in.bool();
                 case 8 -> forcing = in.bool();
+                case 9 -> recovers = in.bool();
+                case 10 -> snapshots.add(KnownSnapshot.decode(in.bytes()));
                 default -> in.skip();
             }
         }
-        Status status = new Status(hasLeader, applying, forcing);
-        return new Report(Instance.decode(instance), status, seeds, token, removed, obstacle);
+        Status status = new Status(hasLeader, applying, forcing, recovers);
+        return new Report(Instance.decode(instance), status, seeds, token, removed, obstacle, snapshots);
     }
 }

@@ -11,7 +11,10 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.server.autopilot.Instance.Stage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,8 +35,13 @@ public final class SeedCalls {
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int PROBLEM_ELECTIONS = 15;
+    private static final int REPORT_ELECTIONS = 5;
+    private static final int CALLERS_MAX = 256;
     private static final String SPLIT_BRAIN_REMEDY = "choose one history. Stop the instances with the other one, move"
             + " their data dirs to a safe place, and start them empty";
+
+    private static final String RECOVER =
+            "run \"quoratectl recover\" on an instance that has data, see docs/operators/disaster-recovery.md";
 
     /** Calls whatever instance is at a URL. */
     @FunctionalInterface
@@ -52,6 +60,9 @@ public final class SeedCalls {
     private volatile Supplier<Report> state;
     private @Nullable Long logNanos; // of the next line; confined to the timer
     private boolean logged;
+    private final Map<Long, Call> calls = new LinkedHashMap<>(); // by member id, the oldest first; guarded by this
+
+    private record Call(Report report, long millis) {}
 
     /** @param waitListener receives what the instance waits for, after each round */
     public SeedCalls(
@@ -152,11 +163,43 @@ public final class SeedCalls {
         }
         if (!report.token().equals(self.config().cluster().token())) {
             return refuse("it has another initial-cluster-token");
-        } else if (!report.seeds().equals(self.seeds().toString())) {
-            return refuse("it has another initial-cluster, " + self.seeds());
+        }
+        remember(report); // also during a change of the seeds, a caller may have data
+        if (!report.seeds().equals(self.seeds().toString())) {
+            return refuse(
+                    "it has another initial-cluster, " + self.seeds() + ". To change the seeds, first restart the"
+                            + " running instances with the new list, one at a time; in a StatefulSet, change the list before the replicas");
         }
         checkSplit(report);
         return CompletableFuture.completedFuture(answer.apply(report).encode());
+    }
+
+    private synchronized void remember(Report report) {
+        calls.remove(report.instance().id());
+        calls.put(report.instance().id(), new Call(report, millis()));
+        if (calls.size() > CALLERS_MAX) {
+            calls.remove(calls.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the last request of each instance that has called within some election timeouts, the oldest first. */
+    synchronized List<Report> callers(int elections) {
+        return calls.values().stream()
+                .filter(call -> millis() - call.millis <= elections * self.electionMillis())
+                .map(Call::report)
+                .toList();
+    }
+
+    /**
+     * Returns the latest report of each other instance, by name. A seed that is about to recover may only have called.
+     */
+    SortedMap<String, Report> reports(SeedResponses survey) {
+        SortedMap<String, Report> all = new TreeMap<>();
+        callers(REPORT_ELECTIONS)
+                .forEach(caller -> all.put(caller.instance().self().name(), caller));
+        all.putAll(survey.answers());
+        all.remove(self.config().name());
+        return all;
     }
 
     private static CompletionStage<Bytes> refuse(String reason) {
@@ -170,15 +213,13 @@ public final class SeedCalls {
             remedy = ". This is a split brain: " + SPLIT_BRAIN_REMEDY;
         } else if (!survey.silences().isEmpty()) {
             remedy = ". Start the seeds that do not answer; a StatefulSet needs podManagementPolicy: Parallel, and its"
-                    + " Service publishNotReadyAddresses: true";
-        } else if (survey.isComplete() && lacksMajority(survey)) {
-            remedy = ". A majority of the seeds has no data. Give them their directories back, or start a seed that"
-                    + " has data with force-new-cluster, which loses the writes that this seed has missed. If that setting is left"
-                    + " from an earlier start, restart the seed without it first";
+                    + " Service publishNotReadyAddresses: true"
+                    + (self.now().hasData() ? ". If a majority is lost for good, " + RECOVER : "");
         } else if (survey.isComplete() && hasOnlyRemovedSeeds(survey)) {
-            remedy =
-                    ". No seed is a member any more, but a removed one has data. Give a seed its directory back. Otherwise"
-                            + " stop all instances, move their data dirs to a safe place, and restore a snapshot for one seed";
+            remedy = ". No seed is a member any more, but a removed one has data. Give a seed its directory back, or "
+                    + RECOVER;
+        } else if (survey.isComplete() && lacksMajority(survey)) {
+            remedy = ". A majority of the seeds has no data. Give them their directories back, or " + RECOVER;
         }
         waitFor(goal + ": " + survey.describe() + remedy);
     }
@@ -191,12 +232,15 @@ public final class SeedCalls {
     }
 
     private boolean lacksMajority(SeedResponses survey) {
-        long members =
-                survey.instances().filter(seed -> seed.stage() == Stage.MEMBER).count()
-                        + (self.isSeed() && !self.isWaiting() ? 1 : 0);
+        List<Instance> members = Stream.concat(
+                        survey.instances(), Stream.of(state.get().instance()))
+                .filter(seed -> seed.stage() == Stage.MEMBER
+                        && self.seeds().members().containsKey(seed.self().name()))
+                .toList();
         return survey.withLeader().findAny().isEmpty()
-                && members > 0
-                && members <= self.seeds().members().size() / 2;
+                && !members.isEmpty()
+                && members.stream().filter(Instance::votes).count()
+                        <= self.seeds().members().size() / 2;
     }
 
     /** Reports a wait. It is logged after three election timeouts, and then every ten seconds. */

@@ -26,6 +26,14 @@ record SeedResponses(
         return refusals.isEmpty() && silences.isEmpty();
     }
 
+    /** Returns why no recovery may act beside seeds with other settings. */
+    Optional<String> mayHideQuorum() {
+        return refusals.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a quorum may be working, since " + describe()
+                        + ". Give those seeds the same settings, or stop them");
+    }
+
     /** Returns whether a member has said that the id of the asking instance was removed. */
     boolean reportsRemoval() {
         return answers.values().stream().anyMatch(Report::removed);
@@ -84,10 +92,12 @@ record SeedResponses(
                 .collect(Collectors.joining("; "));
     }
 
-    private static String describe(Report answer) {
+    static String describe(Report answer) {
         Instance instance = answer.instance();
         if (!answer.obstacle().isEmpty()) {
             return (instance.stage() == Stage.EMPTY ? "is empty, but " : "leads, but ") + answer.obstacle();
+        } else if (instance.repair().step() == Repair.Step.CORRUPT) {
+            return "has corrupt data, and waits to join again";
         } else if (instance.stage() != Stage.MEMBER) {
             return switch (instance.stage()) {
                 case EMPTY -> "is empty";

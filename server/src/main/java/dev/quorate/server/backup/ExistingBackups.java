@@ -25,23 +25,31 @@ public final class ExistingBackups {
      * @return a phrase that begins with a verb; empty if there is no such backup
      */
     public static String describe(Path folder, SnapshotFormat format, Collection<String> peerUrls) {
-        Set<String> addresses = peerUrls.stream().map(ExistingBackups::address).collect(Collectors.toSet());
         Path reading = folder;
         try {
-            if (!Files.notExists(folder)) {
-                folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.EXECUTE);
-            }
+            checkReadable(folder);
             for (Path backup : BackupRetention.newestFirst(folder)) {
                 reading = backup;
-                try (SnapshotFile file = format.openUnverified(backup)) {
-                    if (BackupContent.peerUrls(file).stream().anyMatch(url -> addresses.contains(address(url)))) {
-                        return "has the backup " + backup;
-                    }
+                if (belongs(backup, format, peerUrls)) {
+                    return "has the backup " + backup;
                 }
             }
             return "";
         } catch (IOException | RuntimeException e) {
             return "cannot read " + reading + " to look for a backup (" + FailureText.of(e) + ")";
+        }
+    }
+
+    static void checkReadable(Path folder) throws IOException {
+        if (!Files.notExists(folder)) {
+            folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.EXECUTE);
+        }
+    }
+
+    static boolean belongs(Path backup, SnapshotFormat format, Collection<String> peerUrls) {
+        Set<String> addresses = peerUrls.stream().map(ExistingBackups::address).collect(Collectors.toSet());
+        try (SnapshotFile file = format.openUnverified(backup)) {
+            return BackupContent.peerUrls(file).stream().anyMatch(url -> addresses.contains(address(url)));
         }
     }
 

@@ -7,18 +7,23 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.EngineContext;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.BlockingJoin;
 import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.autopilot.KnownData;
 import dev.quorate.server.autopilot.LocalInstance;
 import dev.quorate.server.autopilot.MemberAutopilot;
+import dev.quorate.server.autopilot.RepairSteps;
 import dev.quorate.server.autopilot.SeedCalls;
 import dev.quorate.server.backup.ExistingBackups;
+import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.runtime.StartSteps;
@@ -28,6 +33,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +76,12 @@ final class AutopilotSetup {
      *
      * @param port opens a temporary peer transport for the id of this instance
      */
-    void findCluster(RemoteMembers remote, Threads threads, StartWaits waits, LongFunction<Peers> port) {
+    void findCluster(
+            RemoteMembers remote,
+            Threads threads,
+            StartWaits waits,
+            MemberLifecycle lifecycle,
+            LongFunction<Peers> port) {
         StorageConfig storage = config.storage();
         if (!config.cluster().autopilot().enabled()
                 || !StorageEngines.named(storage.engine(), adapters).durable()) {
@@ -79,57 +90,76 @@ final class AutopilotSetup {
         Path data = storage.dataDir();
         DataDir.resumeReplacement(data);
         v2.checkIfForeign();
+        SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
         try (InstanceFolder folder = new InstanceFolder(
                 data,
                 () -> DataDir.open(data, null)::close,
-                () -> DataDir.holdsLog(storage) || DataDir.storedEngine(data).isPresent(),
-                this::readLog)) {
-            LocalInstance self = new LocalInstance(config, folder, new SecureRandom()::nextLong);
+                new Storage(),
+                new RecoverFiles(data, clock::wallMillis))) {
+            LocalInstance self = new LocalInstance(
+                    config,
+                    folder,
+                    new SecureRandom()::nextLong,
+                    url -> remote.find(List.of(url), RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                            .map(RemoteMembers.Found::members)
+                            .orElse(List.of()));
             waits.setAwaited(
                     "the seeds " + String.join(", ", config.seeds().members().keySet()));
-            SeedCalls seeds =
+            SeedCalls calls =
                     new SeedCalls(self, remote::askAutopilot, actions, clock, threads.timer(), waits::setAwaited);
-            BlockingJoin.await(seeds, this::describeBackup, port, waits);
+            seeds = calls;
+            lifecycle.reportFailureTo(self::onFailure);
+            BlockingJoin.await(calls, knownData(calls, format), new RepairSteps(calls, format), port, waits);
             waits.setAwaited("");
             steps.completed("find cluster");
-            this.seeds = seeds;
         }
     }
 
-    /**
-     * Opens the storage as a startup does, and closes it again. The store is durable then, so a new WAL can begin at
-     * it.
-     */
-    private @Nullable SurvivorLog readLog() {
-        if (!DataDir.holdsLog(config.storage())) {
-            return null;
+    /** Opens the storage as a startup does. The store is durable then, so a new WAL can begin at it. */
+    private final class Storage implements InstanceFolder.Storage {
+        @Override
+        public boolean holdsLog() {
+            return DataDir.holdsLog(config.storage());
         }
-        try (OpenParts parts = new OpenParts(BootException::new)) {
-            StoredMember stored = StoredMember.open(
-                    config,
-                    v2,
-                    () -> new ClusterBootstrap(
-                            new ClusterBootstrap.Identity(0, 0), List.of(), List.of()), // a blank WAL
-                    StorageEngines.named(config.storage().engine(), adapters),
-                    new EngineContext(config.storage().commits(), clock, Metrics.NONE, memory),
-                    parts);
-            parts.own(stored.receivedSnapshots(
-                    adapters.first(SnapshotFormat.class).orElse(null)));
-            stored.engine().flush();
-            WalContent log = stored.content();
-            return log == null ? null : stored.survivorLog(log);
+
+        @Override
+        public boolean holdsStore() {
+            return DataDir.storedEngine(config.storage().dataDir()).isPresent();
+        }
+
+        @Override
+        public <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
+            try (OpenParts parts = new OpenParts(BootException::new)) {
+                StoredMember stored = StoredMember.open(
+                        config,
+                        v2,
+                        () -> new ClusterBootstrap(
+                                new ClusterBootstrap.Identity(0, 0), List.of(), List.of()), // a blank WAL
+                        StorageEngines.named(config.storage().engine(), adapters),
+                        new EngineContext(config.storage().commits(), clock, Metrics.NONE, memory),
+                        parts);
+                parts.own(stored.receivedSnapshots(
+                        adapters.first(SnapshotFormat.class).orElse(null)));
+                stored.engine().flush();
+                WalContent log = stored.content();
+                return work.apply(stored.engine(), log == null ? null : stored.survivorLog(log));
+            }
         }
     }
 
-    private String describeBackup() {
+    private KnownData knownData(SeedCalls calls, @Nullable SnapshotFormat format) {
         List<String> urls =
                 config.seeds().members().values().stream().flatMap(List::stream).toList();
-        return config.maintenance()
-                .backup()
-                .folder()
-                .flatMap(folder -> adapters.first(SnapshotFormat.class)
-                        .map(format -> ExistingBackups.describe(folder, format, urls)))
-                .orElse("");
+        Path backups = config.maintenance().backup().folder().orElse(null);
+        Path initial = config.cluster().autopilot().initialSnapshot().orElse(null);
+        if (format == null && initial != null) {
+            throw new BootException(
+                    "initial-snapshot needs a snapshot format on the class path: add quorate-storage-bbolt");
+        }
+        return new KnownData(
+                calls,
+                () -> format == null || backups == null ? "" : ExistingBackups.describe(backups, format, urls),
+                format == null || initial == null ? null : new InitialSnapshots(initial, backups, format, urls)::find);
     }
 
     /** Returns the cluster of a member without a WAL. */
@@ -147,7 +177,7 @@ final class AutopilotSetup {
         seeds.self()
                 .adopt(ids.memberId(), ids.clusterId(), restored.membership().member(ids.memberId()));
         pilot = new MemberAutopilot(seeds, restored, peers, lifecycle);
-        lifecycle.reportRemovalTo(pilot);
+        lifecycle.reportFailureTo(pilot::onFailure);
     }
 
     /** Returns the initial members, if the autopilot has bootstrapped the cluster with this member. */

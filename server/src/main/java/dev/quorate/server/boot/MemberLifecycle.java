@@ -5,10 +5,11 @@ import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.autopilot.MemberAutopilot;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.runtime.LibraryConflict;
 import dev.quorate.server.runtime.OpenParts;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -19,7 +20,7 @@ final class MemberLifecycle implements FaultHandler {
     private final OpenParts parts = new OpenParts(BootException::new);
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private volatile @Nullable MemberAutopilot pilot;
+    private volatile @Nullable UnaryOperator<Throwable> pilot;
 
     OpenParts parts() {
         return parts;
@@ -33,9 +34,19 @@ final class MemberLifecycle implements FaultHandler {
         return failure;
     }
 
-    /** Sets the autopilot that records a removal of the member. */
-    void reportRemovalTo(MemberAutopilot autopilot) {
+    /** Sets the autopilot that records a removal or a corruption, and returns the failure to report. */
+    void reportFailureTo(UnaryOperator<Throwable> autopilot) {
         pilot = autopilot;
+    }
+
+    /** Passes a failure to the autopilot, if there is one. Returns the failure to report. */
+    Throwable judged(Throwable cause) {
+        UnaryOperator<Throwable> autopilot = pilot;
+        Throwable judged = autopilot == null ? cause : autopilot.apply(cause);
+        if (judged instanceof RestartException) {
+            LOG.atWarn().addKeyValue("reason", judged.getMessage()).log("this member stops, and starts again");
+        }
+        return judged;
     }
 
     /** Returns a conflict of libraries with its explanation, and any other failure unchanged. */
@@ -56,14 +67,13 @@ final class MemberLifecycle implements FaultHandler {
             return; // a consequence of the first failure
         }
         try {
-            MemberAutopilot autopilot = pilot;
-            if (cause instanceof MemberRemovedException && autopilot != null) {
-                autopilot.removed();
+            cause = judged(cause);
+            if (cause instanceof MemberRemovedException && pilot != null) {
                 LOG.warn("this member was removed from its cluster and stops; at its next start it joins again");
             } else if (cause instanceof MemberRemovedException) {
                 LOG.atWarn().addKeyValue("error", cause.getMessage()).log("server error");
                 LOG.atWarn().log("data-dir used by this member must be removed");
-            } else {
+            } else if (!(cause instanceof RestartException)) {
                 LOG.atError()
                         .addKeyValue("error", FailureText.withRemedy(cause))
                         .setCause(cause)

@@ -156,7 +156,7 @@ final class MemberStartup {
         RemoteMembers remote = peers.remoteMembers(peerTls, waits);
         Actions actions = new Actions(metrics, config.cluster().autopilot().enabled() ? openAuditLog(threads) : null);
         AutopilotSetup autopilot = new AutopilotSetup(config, adapters, v2, clock, steps, actions, memory);
-        autopilot.findCluster(remote, threads, waits, id -> {
+        autopilot.findCluster(remote, threads, waits, lifecycle, id -> {
             peerPorts.close();
             return peers.open(new ClusterBootstrap.Identity(id, 0), peerTls, PeerObserver.NONE);
         });

@@ -10,6 +10,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.AutopilotException;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
@@ -148,25 +149,33 @@ public final class RunningMember implements AutoCloseable {
             throw new BootException(FailureText.withRemedy(e), e);
         }
         RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
+        Throwable cause;
         try {
             DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
             running.startup.run(waits);
             return running;
-        } catch (StorageException
-                | AutopilotException
-                | SnapshotException
-                | WalDamagedException
-                | UncheckedIOException
-                | IllegalArgumentException e) {
-            running.close();
-            throw new BootException(FailureText.withRemedy(e), e);
         } catch (RuntimeException | Error e) {
-            running.close();
-            if (MemberLifecycle.explained(e) instanceof BootException conflict) {
-                throw conflict;
+            try {
+                cause = running.lifecycle.judged(e);
+            } finally {
+                running.close();
             }
-            throw e;
         }
+        if (cause instanceof RestartException) { // at most once: the next start does not read the corrupt data
+            return launch(config, metrics, discardV2Data, adapters, waits);
+        } else if (cause instanceof StorageException
+                || cause instanceof AutopilotException
+                || cause instanceof SnapshotException
+                || cause instanceof WalDamagedException
+                || cause instanceof UncheckedIOException
+                || cause instanceof IllegalArgumentException) {
+            throw new BootException(FailureText.withRemedy(cause), cause);
+        } else if (MemberLifecycle.explained(cause) instanceof BootException conflict) {
+            throw conflict;
+        } else if (cause instanceof Error error) {
+            throw error;
+        }
+        throw (RuntimeException) cause;
     }
 
     /** Starts space management, unless the autopilot has. Returns the limit of the history, if there is one. */

@@ -47,6 +47,11 @@ public final class ConfigRules {
         if (config.cluster().autopilot().enabled()) {
             checkAutopilot(config);
         }
+        refuseIf(
+                config.cluster().autopilot().initialSnapshot().isPresent()
+                        && (!config.cluster().autopilot().enabled()
+                                || config.storage().engine().equals("memory")),
+                "--initial-snapshot needs --autopilot and a data dir; otherwise use \"quoratectl snapshot restore\"");
     }
 
     private static void checkAutopilot(MemberConfig config) {

@@ -8,6 +8,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.guest.ReplaceableServices;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;
@@ -42,7 +43,7 @@ final class RestartingStore {
 
     /** Returns whether a member has stopped only so that its next start, with the same configuration, can go on. */
     static boolean needsRestart(@Nullable Throwable failure) {
-        return failure instanceof MemberRemovedException;
+        return failure instanceof MemberRemovedException || RestartException.isIn(failure);
     }
 
     /** Starts the first member, and waits until it is ready. */

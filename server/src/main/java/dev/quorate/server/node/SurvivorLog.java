@@ -59,7 +59,8 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
                 .orElse(log.snapshot().term());
     }
 
-    private List<Entry> entries(long afterIndex, long lastIndex) {
+    /** Returns the entries of a range, without its first index. */
+    public List<Entry> entries(long afterIndex, long lastIndex) {
         return log.entries().stream()
                 .filter(entry -> entry.index() > afterIndex && entry.index() <= lastIndex)
                 .toList();
@@ -92,6 +93,16 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
         }
         learners.removeAll(voters);
         return ConfState.of(List.copyOf(voters), List.copyOf(learners));
+    }
+
+    /** Returns the peer URLs of this member at the end of the log; none if it is not in the store yet. */
+    public List<String> peerUrls() {
+        Member row = rows.member(memberId);
+        return changesUpTo(lastIndex()).stream()
+                .filter(change -> change.type() == ConfChange.Type.UPDATE_NODE && change.nodeId() == memberId)
+                .map(change ->
+                        MemberRecords.decodeContext(change.context()).member().peerUrls())
+                .reduce(row == null ? List.of() : row.peerUrls(), (earlier, later) -> later);
     }
 
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */

@@ -10,19 +10,14 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.AuthCommand;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
-import dev.quorate.server.app.Member;
+import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Threads;
-import dev.quorate.server.transfer.ReceivedSnapshots;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Applies the commands that a stopped member has in its log but not in its store, as its next start would. */
 final class PendingCommands {
-    private static final int BATCH_ENTRIES = 100;
-
     private PendingCommands() {}
 
     /**
@@ -36,27 +31,18 @@ final class PendingCommands {
             throw new IllegalStateException("failed to apply the log", cause);
         };
         MemberConfig unlimited = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
-        try (Threads threads = new Threads(faults);
-                ReceivedSnapshots none = ReceivedSnapshots.temporary(Path.of(""), null)) {
-            Member member = Member.restore(
-                    engine,
-                    none,
-                    new MemberSettings(0, 0, unlimited),
-                    new Environment(
-                            clock,
-                            Metrics.NONE,
-                            threads.timer(),
-                            threads.pools(),
-                            null,
-                            null,
-                            null,
-                            faults,
-                            MemoryBudget.ofJvm()));
-            for (int from = 0; from < entries.size(); from += BATCH_ENTRIES) {
-                member.stateMachine().apply(entries.subList(from, Math.min(entries.size(), from + BATCH_ENTRIES)));
-                member.dispatchWatchEvents(); // releases the changes
-            }
-            member.stop();
+        try (Threads threads = new Threads(faults)) {
+            Environment environment = new Environment(
+                    clock,
+                    Metrics.NONE,
+                    threads.timer(),
+                    threads.pools(),
+                    null,
+                    null,
+                    null,
+                    faults,
+                    MemoryBudget.ofJvm());
+            LogReplay.apply(engine, entries, unlimited, environment);
         }
     }
 

@@ -71,7 +71,12 @@ final class ClusterFlags {
                                 "autopilot-remove-after",
                                 "How long a learner may be unreachable before the autopilot removes it.")
                         .own()
-                        .duration(now.removeAfter()));
+                        .duration(now.removeAfter()))
+                .withInitialSnapshot(in.flag(
+                                "initial-snapshot",
+                                "Snapshot file, or directory of backups, from which the autopilot bootstraps the cluster. Ignored unless all seeds are empty.")
+                        .own()
+                        .path(now.initialSnapshot()));
     }
 
     private static DiscoverySettings discovery(Declarations in, DiscoverySettings now) {

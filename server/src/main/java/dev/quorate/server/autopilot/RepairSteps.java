@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.ConfStateRecord;
+import dev.quorate.schema.MemberRecords;
+import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.backup.InitialSnapshots;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
+import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.transfer.StoreReplacement;
+import dev.quorate.server.transfer.VerifiedSnapshots;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Carries out the {@link Repair} that the record asks for, before Raft starts. The record changes last, and each step
+ * can be repeated, so the process may end at any point. Blocks.
+ */
+@API(status = API.Status.INTERNAL)
+public final class RepairSteps {
+    private static final Logger LOG = Logs.of(RepairSteps.class);
+    private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
+
+    private final SeedCalls seeds;
+    private final LocalInstance self;
+    private final @Nullable SnapshotFormat format;
+
+    public RepairSteps(SeedCalls seeds, @Nullable SnapshotFormat format) {
+        this.seeds = seeds;
+        this.format = format;
+        self = seeds.self;
+    }
+
+    boolean hasFormat() {
+        return format != null;
+    }
+
+    /** Does nothing unless a step {@linkplain LocalInstance#hasRepair is due}. */
+    public void run() {
+        if (self.hasRepair()) {
+            switch (self.now().repair().step()) {
+                case BUMP -> bump();
+                case EXPORT -> export();
+                default -> restore();
+            }
+        }
+    }
+
+    private void respond(State state, String text) {
+        self.store().requests().respond(Request.RECOVER, state, text);
+    }
+
+    private void bump() {
+        self.restartLog(self.store().withStore((engine, log) -> {
+            SurvivorLog whole = applyAll(engine, log);
+            return startHistory(
+                    engine,
+                    whole.lastIndex(),
+                    whole.termOf(whole.lastIndex()),
+                    whole.log().state());
+        }));
+        respond(
+                State.DONE,
+                "Recovered, as cluster " + Long.toHexString(self.now().clusterId())
+                        + ". The other instances join by themselves; start those that are stopped.");
+    }
+
+    private void export() {
+        String name = InitialSnapshots.backupName(seeds.clock.wallMillis());
+        Path path = self.store().withStore((engine, log) -> {
+            applyAll(engine, log);
+            respond(State.WORKING, "writing the snapshot");
+            try (StorageSnapshot rows = engine.snapshot()) {
+                return self.store()
+                        .saveSnapshot(name, Objects.requireNonNull(format).image(rows, Buckets.ALL));
+            }
+        });
+        try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), path)) {
+            self.exported(KnownSnapshot.of(path.toString(), KnownSnapshot.Kind.PROTECTED, file));
+        }
+        respond(
+                State.DONE,
+                "Wrote " + path + "\nCopy it to one seed, and start the seeds with --initial-snapshot=FILE and empty"
+                        + " data dirs. Move away the data dir of a seed that still has one. This instance then joins by itself.");
+    }
+
+    /** The founders that are learners get the data as a snapshot of Raft. */
+    private void restore() {
+        Instance own = self.now();
+        KnownSnapshot known = own.repair().file();
+        LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
+        long index = own.members().size(); // as if each member had an entry
+        self.restartLog(self.store().withStore((engine, log) -> {
+            try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(known.path()))) {
+                StoreReplacement.install(engine, new SnapshotMark(index, 1, ConfState.EMPTY), file);
+            }
+            WriteBatch batch = new WriteBatch();
+            for (long former : known.memberIds()) { // they show later that a backup descends from this one
+                batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
+                batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
+            }
+            own.members()
+                    .forEach(row -> batch.put(Buckets.MEMBERS, MemberRecords.key(row.id()), MemberRecords.encode(row)));
+            engine.write(batch, index);
+            return startHistory(engine, index, 1, new HardState(1, 0, index));
+        }));
+        seeds.actions.report(
+                Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
+    }
+
+    private SurvivorLog applyAll(StorageEngine engine, @Nullable SurvivorLog stored) {
+        SurvivorLog log = Objects.requireNonNull(stored);
+        List<Entry> entries = log.entries(log.applied(), log.lastIndex());
+        respond(State.WORKING, "applying " + entries.size() + " entries of the log");
+        Executor never = task -> {}; // a compaction goes on when the member runs
+        Environment environment = new Environment(
+                seeds.clock,
+                Metrics.NONE,
+                seeds.timer,
+                new Pools(never, never, never, never, never),
+                null,
+                null,
+                null,
+                cause -> {
+                    throw new IllegalStateException("failed to apply the log", cause);
+                },
+                MemoryBudget.ofJvm());
+        LogReplay.apply(engine, entries, self.config(), environment);
+        return log;
+    }
+
+    /**
+     * Raises the revision, marks all earlier ones as compacted, and returns a log that begins at the store. No entry
+     * leads there, so all other members have to receive a snapshot.
+     */
+    private SurvivorLog startHistory(StorageEngine engine, long index, long term, HardState state) {
+        Membership rows = Membership.restore(engine);
+        ConfState members = ConfState.of(idsOf(rows, false), idsOf(rows, true));
+        Bytes revision = RevisionKeys.of(nextRevision(engine), 0);
+        engine.writeStamp(Bytes.EMPTY); // no saved index describes the new rows
+        engine.write(
+                new WriteBatch()
+                        .put(Buckets.KEY, revision, Bytes.EMPTY)
+                        .put(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION, revision)
+                        .put(
+                                Buckets.META,
+                                Buckets.CONF_STATE,
+                                ConfStateRecord.of(members.voters(), members.learners())
+                                        .encode()),
+                index);
+        engine.flush();
+        StoredLog log = new StoredLog(state, new SnapshotMark(index, term, members), List.of());
+        return new SurvivorLog(self.now().id(), self.now().clusterId(), log, index, rows);
+    }
+
+    private static List<Long> idsOf(Membership rows, boolean learners) {
+        return rows.members().stream()
+                .filter(row -> row.learner() == learners)
+                .map(Member::id)
+                .toList();
+    }
+
+    /**
+     * Returns the time in microseconds. No cluster writes that fast, so this is above each revision that a client has
+     * seen, also of an earlier restore of the same snapshot. It stays below 2^53 until the year 2255.
+     */
+    private long nextRevision(StorageEngine engine) {
+        Bytes compacted = engine.get(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION);
+        long current = compacted == null ? 1 : RevisionKeys.main(compacted);
+        try (Cursor last = engine.scan(Buckets.KEY, Bytes.EMPTY, null, true)) {
+            current = last.next() ? Math.max(current, RevisionKeys.main(last.key())) : current;
+        }
+        long next = TimeUnit.MILLISECONDS.toMicros(seeds.clock.wallMillis());
+        if (next <= current) {
+            next = current + BUMP_WITHOUT_CLOCK;
+            LOG.warn(
+                    "the clock is behind the revision, so a second restore of this data may repeat revisions: set the clock");
+        }
+        LOG.atInfo().addKeyValue("from", current).addKeyValue("to", next).log("raising the revision");
+        return next;
+    }
+}

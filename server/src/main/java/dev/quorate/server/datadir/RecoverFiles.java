@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.datadir;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
+
+/**
+ * The files by which {@code quoratectl recover} talks to an instance. Write access to them authorizes a recovery. A
+ * request is an empty file, so that its owner does not matter. Thread-safe.
+ *
+ * <pre>
+ * DATA/member/recover.check    asks what a recovery would do
+ * DATA/member/recover.yes      asks for a recovery
+ * DATA/member/recover.result   the state, and then the lines of the response so far
+ * </pre>
+ */
+@API(status = API.Status.INTERNAL)
+public final class RecoverFiles implements RecoverRequests {
+    /** A request is void after this time, so that a forgotten one does not act in a later outage. */
+    public static final int EXPIRY_MINUTES = 60;
+
+    private final Path member;
+    private final Path result;
+    private final LongSupplier wallMillis;
+    private final List<String> lines = new ArrayList<>();
+
+    /** The lines that an instance has written, and whether more will follow. */
+    public record Response(State state, List<String> lines) {}
+
+    public RecoverFiles(Path data, LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
+        member = data.resolve("member");
+        result = member.resolve("recover.result");
+    }
+
+    public Path fileOf(Request request) {
+        return member.resolve(request == Request.CHECK ? "recover.check" : "recover.yes");
+    }
+
+    /** Makes a request, and forgets the last response. */
+    public void submit(Request request) throws IOException {
+        Files.deleteIfExists(result);
+        DurableFiles.write(fileOf(request), new byte[0]);
+    }
+
+    /** Returns the response to the last request; empty if the instance has not seen that yet. */
+    public Optional<Response> response() throws IOException {
+        try {
+            List<String> all = Files.readAllLines(result);
+            return Optional.of(new Response(State.valueOf(all.get(0)), all.subList(1, all.size())));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Deletes a response that was read to its end. */
+    public void deleteResponse() throws IOException {
+        Files.deleteIfExists(result);
+    }
+
+    @Override
+    public Optional<Request> pending() {
+        for (Request request : List.of(Request.RECOVER, Request.CHECK)) {
+            if (Files.exists(fileOf(request))) {
+                if (!hasExpired(fileOf(request))) {
+                    return Optional.of(request);
+                }
+                respond(request, State.REFUSED, "the request is older than " + EXPIRY_MINUTES + " minutes");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasExpired(Path file) {
+        try {
+            long age = wallMillis.getAsLong() - Files.getLastModifiedTime(file).toMillis();
+            return age > TimeUnit.MINUTES.toMillis(EXPIRY_MINUTES);
+        } catch (IOException e) {
+            return false; // withdrawn just now, which the next look shows
+        }
+    }
+
+    @Override
+    public synchronized void respond(Request request, State state, String text) {
+        try {
+            if (state != State.ACCEPTED && Files.deleteIfExists(fileOf(request))) {
+                DurableFiles.syncDirectory(member);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + fileOf(request), e);
+        }
+        if (request == Request.RECOVER) {
+            Logs.of(RecoverFiles.class)
+                    .atWarn()
+                    .addKeyValue("state", state)
+                    .addKeyValue("text", text)
+                    .log("quoratectl recover");
+        }
+        lines.add(text);
+        try {
+            DurableFiles.write(
+                    result, (state + "\n" + String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) { // the instance goes on without its reader
+            Logs.of(RecoverFiles.class)
+                    .atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("failed to respond to quoratectl recover");
+        }
+        if (state.isFinal()) {
+            lines.clear();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.offline;
+
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.RecoverFiles;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
+
+/**
+ * One run of {@code quoratectl recover}. The instance decides, since only it has the settings and certificates to reach
+ * the others. A refusal is an {@link IllegalArgumentException}. Not thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class RecoverRequest {
+    private static final String GUIDE = "see docs/operators/disaster-recovery.md";
+
+    /** A look at the lock can make a starting instance fail, so it is rare. */
+    private static final long SILENCE_MILLIS = 10_000;
+
+    private final Path data;
+    private final Request request;
+    private final RecoverFiles files;
+    private final LongSupplier wallMillis;
+    private final Consumer<String> output;
+    private List<String> shown = List.of();
+    private long heardMillis;
+
+    /** Creates a request that changes nothing unless it is confirmed. The output receives one line at a time. */
+    public RecoverRequest(Path data, boolean confirmed, LongSupplier wallMillis, Consumer<String> output) {
+        this.data = data;
+        this.wallMillis = wallMillis;
+        this.output = output;
+        request = confirmed ? Request.RECOVER : Request.CHECK;
+        files = new RecoverFiles(data, wallMillis);
+    }
+
+    /** Makes the request. Returns true if the instance is stopped, so that no response will come. */
+    public boolean submit() {
+        boolean running = isRunning();
+        if (!InstanceFolder.hasRecord(data)) {
+            throw new IllegalArgumentException("data dir " + data
+                    + (Files.exists(DataDir.member(data)) ? " has never run with the autopilot" : " holds no member")
+                    + ": correct --data-dir, or " + GUIDE);
+        }
+        if (!running) {
+            output.accept("The instance is stopped, and has a log up to index " + lastIndex()
+                    + ". Only a running instance can compare that with the other ones.");
+        }
+        try {
+            if (running || request == Request.RECOVER) {
+                files.submit(request);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write to data dir " + data + "; run the command as its owner", e);
+        }
+        if (!running && request == Request.RECOVER) {
+            output.accept(
+                    "Start it within " + RecoverFiles.EXPIRY_MINUTES + " minutes. It then recovers, or logs why it"
+                            + " refuses. To cancel, delete " + files.fileOf(request));
+        }
+        heardMillis = wallMillis.getAsLong();
+        return !running;
+    }
+
+    private boolean isRunning() {
+        try {
+            DataDir.openReadOnly(data, null).close();
+            return false;
+        } catch (BootException e) {
+            if (!e.isInUse()) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    private long lastIndex() {
+        try (DataDir locked = DataDir.openReadOnly(data, null)) {
+            return Wal.read(locked.wal(), Long.MAX_VALUE, 0)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "data dir " + data + " has no log: recover another instance, or " + GUIDE))
+                    .lastIndex();
+        } catch (WalDamagedException e) {
+            throw new IllegalArgumentException("recover another instance, since " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Shows the new lines of the response, and returns whether it is complete.
+     *
+     * @param late whether to withdraw a request that the instance has not seen
+     */
+    public boolean poll(boolean late) throws IOException {
+        RecoverFiles.Response response = files.response().orElse(null);
+        if (response == null) {
+            if (late) {
+                Files.deleteIfExists(files.fileOf(request));
+                throw new IllegalArgumentException(
+                        "the instance does not respond, so the request is withdrawn. It runs"
+                                + " without the autopilot or with an older release, its disk is full, or it is still starting: see its log");
+            }
+            return false;
+        }
+        List<String> lines = response.lines();
+        int end = lines.size() - (response.state() == State.REFUSED ? 1 : 0);
+        if (!lines.equals(shown)) {
+            boolean continues =
+                    end >= shown.size() && lines.subList(0, shown.size()).equals(shown); // not after a restart
+            lines.subList(continues ? shown.size() : 0, end).forEach(output);
+            shown = lines;
+            heardMillis = wallMillis.getAsLong();
+        }
+        if (response.state().isFinal()) {
+            files.deleteResponse();
+            if (response.state() == State.REFUSED) {
+                throw new IllegalArgumentException(
+                        "the recovery is refused, and the data is unchanged: " + lines.get(end));
+            }
+        } else if (Math.abs(wallMillis.getAsLong() - heardMillis) > SILENCE_MILLIS) {
+            heardMillis = wallMillis.getAsLong();
+            if (!isRunning()) {
+                throw new IllegalArgumentException(
+                        "the instance has stopped. Start it again, and it goes on; its log has the result");
+            }
+        }
+        return response.state().isFinal();
+    }
+}
