@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
-import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.storage.ChecksumException;
@@ -17,14 +16,17 @@ import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.MemberSettings;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +65,9 @@ public final class LocalInstance {
             drawId(
                     store.readAside().values().stream()
                             .map(aside -> decode(aside).history())
-                            .max(Comparator.comparingInt(
-                                    history -> history.forks().size()))
+                            .max(Comparator.comparingInt(history -> history.clusterId() == 0
+                                    ? -1
+                                    : history.forks().size()))
                             .orElse(History.of(0)),
                     Repair.NONE);
         }
@@ -121,31 +124,43 @@ public final class LocalInstance {
         Instance old = now();
         if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
             drawId(old.history(), old.repair());
-        } else if (old.stage() == Stage.MEMBER && wasUpdated(old.id(), membersAt)) {
+            return;
+        }
+        List<List<String>> known = old.stage() == Stage.MEMBER ? urlsInCluster(old.id(), membersAt) : List.of();
+        if (known.stream().anyMatch(this::hasOwnUrls)) {
             update(old, member(old.id()), old.agreedSeeds());
-        } else if (isSeed()) {
-            throw otherUrls(old.self());
+        } else if (isSeed() || (known.size() > 1 && addresses(old.self()).equals(addresses(member(0))))) {
+            throw otherUrls(old.self()); // no learner can join while the seeds move to https
         } else {
             Logs.of(LocalInstance.class).warn("the peer URL of this learner has changed, so it joins as a new member");
             removed();
         }
     }
 
-    /** The leader calls the new URL at once, so the update may have missed the log of this member. */
-    private boolean wasUpdated(long id, Function<String, List<Member>> membersAt) {
+    private static Set<String> addresses(Member member) {
+        return member.peerUrls().stream()
+                .map(url -> url.substring(url.indexOf(':')))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the peer URLs of a member in its log, and then at each peer that lists it. The leader calls a new URL at
+     * once, so the update may have missed that log.
+     */
+    private List<List<String>> urlsInCluster(long id, Function<String, List<Member>> membersAt) {
         SurvivorLog log = store.readLog();
-        if (log != null && hasOwnUrls(log.peerUrls())) {
-            return true;
+        List<List<String>> known = new ArrayList<>(List.of(log == null ? List.<String>of() : log.peerUrls()));
+        Set<String> peers = new LinkedHashSet<>();
+        (log == null ? now().members() : log.rows().members()).forEach(row -> peers.addAll(row.peerUrls()));
+        seeds.members().values().forEach(peers::addAll);
+        peers.removeAll(now().self().peerUrls());
+        peers.removeAll(member(id).peerUrls());
+        for (String url : peers) {
+            if (known.stream().noneMatch(this::hasOwnUrls)) {
+                membersAt.apply(url).stream().filter(row -> row.id() == id).forEach(row -> known.add(row.peerUrls()));
+            }
         }
-        Stream<String> stored = Stream.ofNullable(log)
-                .flatMap(known -> known.rows().members().stream())
-                .filter(row -> row.id() != id)
-                .flatMap(row -> row.peerUrls().stream());
-        return Stream.concat(stored, seeds.members().values().stream().flatMap(List::stream))
-                .distinct()
-                .filter(url -> !member(id).peerUrls().contains(url))
-                .flatMap(url -> membersAt.apply(url).stream())
-                .anyMatch(row -> row.id() == id && hasOwnUrls(row.peerUrls()));
+        return known;
     }
 
     private Member member(long id) {

@@ -12,6 +12,7 @@ import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.replication.Replication;
@@ -173,12 +174,20 @@ public final class MemberAutopilot {
             }
         } else if (!published.isDone() || row == null) {
             seeds.waitFor("the log of the leader");
-        } else if (row.learner() && self.isSeed()) {
+        } else if (row.learner() && self.isSeed() && !wasLearner()) {
             seeds.waitFor("the promotion of this seed; the log of the leader says what hinders it");
         } else {
             voting.complete(null);
             member.runMaintenance(this::deleteOldData);
         }
+    }
+
+    /** A learner that becomes a seed votes only when all have the new list, so it must not stall a rolling update. */
+    private boolean wasLearner() {
+        return !own.agreedSeeds().isEmpty()
+                && !InitialCluster.parse(own.agreedSeeds())
+                        .members()
+                        .containsKey(own.self().name());
     }
 
     private void lookForRequest() {
@@ -259,9 +268,10 @@ public final class MemberAutopilot {
             if (self.hasAgreed(seed)) {
                 self.agree();
             }
-            // The leader may have joined after the last entry that this member has applied.
+            // The leader may have joined, or changed its URL, after the last entry that this member has applied.
+            Member row = membership.member(seed.id());
             if (seed.stage() == Stage.MEMBER
-                    && membership.member(seed.id()) == null
+                    && (row == null || !row.peerUrls().equals(seed.self().peerUrls()))
                     && !membership.isRemoved(seed.id())) {
                 peers.transport().addPeer(seed.id(), seed.self().peerUrls());
             }

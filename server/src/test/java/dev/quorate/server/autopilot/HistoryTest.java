@@ -68,7 +68,7 @@ class HistoryTest {
     private static Report report(History history, boolean hasLeader) {
         Member self = new Member(1, "a", List.of("http://a:2380"), List.of(), true);
         return new Report(
-                new Instance(self, Stage.MEMBER, history, List.of(), false, "", true),
+                new Instance(self, Stage.MEMBER, history, List.of(), false, "", true, Repair.NONE),
                 new Report.Status(hasLeader, false, true));
     }
 }

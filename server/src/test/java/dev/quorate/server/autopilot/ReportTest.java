@@ -12,7 +12,9 @@ import dev.quorate.api.mutation.Mutations;
 import dev.quorate.server.autopilot.History.Fork;
 import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.backup.KnownSnapshot;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,9 +25,19 @@ final class ReportTest {
     private static final Member OTHER = new Member(-2, "b", List.of("https://b:1"), List.of("https://b:2"), false);
     private static final History FORKED =
             new History(7, List.of(new Fork(6, 10, new Position(2, 12))), new Position(3, 20), 5);
-    private static final Instance EMPTY = new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false);
-    private static final Instance FULL =
-            new Instance(SELF, Stage.REJOINING, FORKED, List.of(SELF, OTHER), true, "a=http://a:2380", true);
+    private static final KnownSnapshot SNAPSHOT =
+            new KnownSnapshot("/a.db", KnownSnapshot.Kind.NAMED, 7, Set.of(1L, -1L));
+    private static final Instance EMPTY =
+            new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false, Repair.NONE);
+    private static final Instance FULL = new Instance(
+            SELF,
+            Stage.REJOINING,
+            FORKED,
+            List.of(SELF, OTHER),
+            true,
+            "a=http://a:2380",
+            true,
+            new Repair(Repair.Step.RESTORE, SNAPSHOT));
 
     @Test
     void decodesOrRefusesMutatedInstances() {
@@ -41,7 +53,9 @@ final class ReportTest {
     @Test
     void decodesOrRefusesMutatedReports() {
         Report request = new Report(EMPTY, new Report.Status(false, false, false)).asRequest("a=http://a:2380", "t");
-        Report response = new Report(FULL, new Report.Status(true, true, true)).asResponse(true, "no quorum");
+        Report response = new Report(FULL, new Report.Status(true, true, true))
+                .asResponse(true, "no quorum")
+                .with(List.of(SNAPSHOT));
         checks(input -> {
                     Report report = Report.decode(Bytes.wrap(Mutations.bytes(input)));
                     assertThat(Report.decode(report.encode())).isEqualTo(report);

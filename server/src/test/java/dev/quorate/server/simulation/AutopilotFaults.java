@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +203,7 @@ final class AutopilotFaults {
         if (pod.seed && seeds == 1) {
             return; // it would start afresh
         }
-        Pod twin = world.addPod(pod.name, pod.seed ? pod.url : "http://twin-" + world.millis() + ":2380", pod.seed);
+        Pod twin = world.addPod(pod.name, pod.seed ? pod.url : "http://twin-" + world.millis() + ":2380");
         twin.surplus = true;
         twin.repairMillis = later();
         if (!pod.seed) {
@@ -221,19 +222,35 @@ final class AutopilotFaults {
         world.count(Kind.WIPE_OF_ALL_BUT_ONE);
     }
 
+    /** The process reads the damaged place at once, or ends before. */
+    private void corrupt(Pod pod) {
+        pod.directory.corrupt.add(Objects.requireNonNull(pod.directory.data));
+        InstanceProcess process = pod.process;
+        if (process != null && process.node != null && world.dice(2) == 0) {
+            process.execute(process::verifyChecksums);
+        } else {
+            world.kill(pod);
+        }
+        world.count(Kind.CORRUPTION);
+    }
+
     private void loseDirectory(Pod pod) {
         int dice = world.dice(10);
         // Its process goes on, like that of a pod on a node that is cut off. A single seed would be started twice.
         if (dice == 0 && !(pod.seed && seeds == 1)) {
-            world.network.route(world.addPod(pod.name, pod.url, pod.seed));
+            world.network.route(world.addPod(pod.name, pod.url));
             pod.surplus = true;
             pod.repairMillis = later();
             world.count(Kind.ADDRESS_MOVED);
             return;
         }
+        if (dice >= 7 && pod.directory.data != null && (seeds > 1 || !pod.seed)) {
+            corrupt(pod);
+            return;
+        }
         InstanceDirectory source = anyPod().directory;
         world.wipe(pod);
-        if (dice == 1 && source.record != null && !source.damaged && !source.owner.equals(pod.identity())) {
+        if (dice == 1 && source.record != null && !source.damaged && !source.owner.equals(pod.name)) {
             pod.directory = source.copy();
             world.count(Kind.CLONE);
         } else if (dice == 2) {

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ final class AutopilotRules implements Rules {
     private static final int WAIT_MILLIS = ELECTION_MILLIS * 5 / 2;
 
     final RecoveryRules recovery;
+    final Set<Long> changedByHand = new HashSet<>(); // member ids
     private final ServerRules first = new ServerRules();
     private final List<Pod> pods;
     private final LongSupplier millis;
@@ -107,6 +109,7 @@ final class AutopilotRules implements Rules {
         InstanceDirectory directory = process.directory;
         require(directories.computeIfAbsent(next.id(), id -> directory) == directory, ONE_DIRECTORY, process);
         boolean keepsCluster = directory.clusterId() == 0
+                || (next.clusterId() == 0 && directory.export != null)
                 || (clusters.containsKey(next.clusterId())
                         && cluster(next.clusterId()).continues(directory.clusterId()));
         require(keepsCluster, "a directory never changes its cluster", process, next);
@@ -127,8 +130,9 @@ final class AutopilotRules implements Rules {
                 require(founder.id() == next.id() || empty.contains(founder.id()), FOUNDING, process, founder);
                 requireToken(founder.id());
             }
-            recovery.bootstraps(process, next.members());
-            clusters.put(next.clusterId(), new ClusterHistory(clusters.size(), next.clusterId(), next.members()));
+            ClusterHistory founded = new ClusterHistory(clusters.size(), next.clusterId(), next.members());
+            founded.restored.addAll(recovery.bootstraps(process, next));
+            clusters.put(next.clusterId(), founded);
             tally.accept(Kind.FOUNDED);
         }
     }
@@ -151,6 +155,16 @@ final class AutopilotRules implements Rules {
         logs.put(next.memberId(), next);
     }
 
+    /** Called when a recovery or a restore has raised the revision, and begins a log at its store. */
+    void restartsLog(InstanceProcess process, Data old, Data next) {
+        ClusterHistory cluster = cluster(next.clusterId());
+        old.log().entries().forEach(entry -> applies(process, cluster, entry));
+        cluster.revision =
+                clusters.values().stream().mapToLong(any -> any.revision).max().orElseThrow();
+        logs.put(next.memberId(), next);
+        tally.accept(cluster.parent == null ? Kind.RESTORED : Kind.RECOVERED);
+    }
+
     void startsRaft(InstanceProcess process, Data data) {
         process.directory.hadFlag = process.pod.force;
         require(directories.get(data.memberId()) == process.directory, ONE_DIRECTORY, process);
@@ -160,6 +174,9 @@ final class AutopilotRules implements Rules {
     void setsAside(InstanceProcess process) {
         InstanceDirectory directory = process.directory;
         Data old = Objects.requireNonNull(directory.data);
+        if (directory.export != null) {
+            return; // it is never deleted
+        }
         ClusterHistory cluster = clusters.values().stream()
                 .filter(one -> one.continues(old.clusterId())
                         && one.admittedAt.containsKey(directory.memberId())
@@ -167,7 +184,7 @@ final class AutopilotRules implements Rules {
                 .findFirst()
                 .orElseThrow(() ->
                         violated("data is set aside only after its cluster has accepted the new learner", process));
-        if (cluster.id != old.clusterId()) {
+        if (cluster.id != old.clusterId() && !directory.isCorrupt(old)) {
             recovery.changesHistory(process, old, cluster);
         }
         tally.accept(Kind.SET_ASIDE);
@@ -204,7 +221,10 @@ final class AutopilotRules implements Rules {
         long id = process.directory.memberId();
         Map<Long, Member> known = cluster(process.clusterId).membersBefore(process.appliedIndex + 1);
         Member own = known.get(id);
-        require(own == null || !process.pod.seed || !own.learner(), "a seed is ready only when it votes", process);
+        require(
+                own == null || !process.pod.seed || process.pod.becomesSeed || !own.learner(),
+                "a seed is ready only when it votes",
+                process);
     }
 
     // ---------------------------------------------------------------- network
@@ -230,7 +250,7 @@ final class AutopilotRules implements Rules {
     void sends(InstanceProcess process, Message message) {
         boolean forwardsChange = message.type() == MessageType.PROPOSE
                 && message.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL);
-        require(!forwardsChange, ONE_CHANGE, process);
+        require(!forwardsChange || !changedByHand.isEmpty(), ONE_CHANGE, process);
     }
 
     void receives(InstanceProcess process, Message message) {
@@ -284,6 +304,9 @@ final class AutopilotRules implements Rules {
                 .anyMatch(other -> other.type() != EntryType.NORMAL && other.index() > leader.appliedIndex);
         require(!pending, ONE_CHANGE, leader);
         ConfChange change = ConfChange.decode(entry.data());
+        if (changedByHand.contains(change.nodeId()) && change.type() != ConfChange.Type.ADD_NODE) {
+            return;
+        }
         long now = millis.getAsLong();
         Map<Long, Member> next = ClusterHistory.after(cluster(leader.clusterId).membersBefore(entry.index()), change);
         boolean majority = ClusterHistory.hasMajority(next.values(), id -> {
@@ -304,8 +327,7 @@ final class AutopilotRules implements Rules {
         require(now - term.startMillis >= WAIT_MILLIS, "a new leader starts all waiting times again", leader, change);
     }
 
-    void applies(InstanceProcess process, Entry entry) {
-        ClusterHistory cluster = cluster(process.clusterId);
+    void applies(InstanceProcess process, ClusterHistory cluster, Entry entry) {
         Entry known = cluster.applied.putIfAbsent(entry.index(), entry);
         if (known != null) {
             require(known.term() == entry.term() && known.data().equals(entry.data()), ONE_HISTORY, process, entry);
@@ -325,6 +347,8 @@ final class AutopilotRules implements Rules {
             long names = next.values().stream().map(Member::name).distinct().count();
             require(names == next.size(), "a name belongs to one member", next);
             tally.accept(Kind.ADMITTED);
+        } else if (change.type() == ConfChange.Type.UPDATE_NODE || (before == null && changedByHand.contains(id))) {
+            return;
         } else if (before == null) {
             throw violated(ONE_CHANGE, "it concerns no member", change);
         } else if (change.type() == ConfChange.Type.REMOVE_NODE) {
@@ -359,7 +383,10 @@ final class AutopilotRules implements Rules {
         for (KeyValue row : all.kvs()) {
             found.put(row.key(), row.createRevision());
         }
-        for (Write write : serves(process, all.header()).confirmed.subList(0, writes)) {
+        ClusterHistory cluster = serves(process, all.header());
+        for (Write write : Stream.concat(
+                        cluster.restored.stream(), cluster.confirmed.stream().limit(writes))
+                .toList()) {
             require(Objects.equals(found.get(write.key()), write.revision()), NO_LOSS, process, write);
         }
     }

@@ -14,11 +14,14 @@ import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.simulation.Chance;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.AutopilotException;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Deterministic simulation of instances with the autopilot, on one thread and from one seed. They found, join and
@@ -53,7 +57,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     private static final int STEP_MILLIS = 10;
     private static final int REMOVE_AFTER_MILLIS = 6 * ELECTION_MILLIS;
     private static final int PATIENCE_MILLIS = 10 * ELECTION_MILLIS;
-    private static final int REPAIRS_MAX = 6;
+    private static final int REPAIRS_MAX = 12;
     private static final int RECOVERY_MILLIS = 100 * ELECTION_MILLIS;
     private static final int[] SEED_COUNTS = {1, 2, 3, 3, 3, 3, 5, 5};
     private static final Bytes PREFIX = Bytes.utf8("k");
@@ -68,6 +72,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         STALLED_APPLY,
         CLONE,
         DAMAGE,
+        CORRUPTION,
+        SECOND_CORRUPTION,
         NAME_TWICE,
         ADDRESS_MOVED,
         WRONG_TOKEN,
@@ -88,6 +94,15 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         FORCED,
         FORCE_REFUSED,
         FLAG_IGNORED,
+        RECOVERED,
+        RECOVER_REFUSED,
+        EXPORTED,
+        RESTORED,
+        RESTORED_BY_OPERATOR,
+        URLS_CHANGED,
+        URL_REFUSED,
+        SEEDS_ADDED,
+        SEEDS_REMOVED,
         JOINED_NEW_HISTORY,
         QUORUM_RECOVERED,
         HISTORY_CHOSEN,
@@ -101,10 +116,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     final UrlNetwork network = new UrlNetwork(this, this::millis, rules);
     final LogLimits limits;
     final AutopilotFaults faults;
+    final AutopilotOperator operator;
+    InitialCluster seeds; // of the next pod
     private final Random random;
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
-    private final InitialCluster seeds;
-    private final AutopilotOperator operator;
     private final List<Planned> planned = new ArrayList<>();
     private final Path folder;
     private long millis;
@@ -126,19 +141,20 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         limits = LogLimits.of(dice(4) == 0 ? 20 : 10_000, 10, 1L << 30);
         int voters = SEED_COUNTS[dice(SEED_COUNTS.length)];
         int all = voters + dice(3);
+        seeds = InitialCluster.parse(IntStream.range(0, voters)
+                .mapToObj(i -> "app-" + i + "=http://app-" + i + ":2380")
+                .collect(Collectors.joining(",")));
         for (int i = 0; i < all; i++) {
-            network.route(addPod("app-" + i, "http://app-" + i + ":2380", i < voters));
+            network.route(addPod("app-" + i, "http://app-" + i + ":2380"));
         }
-        seeds = InitialCluster.parse(
-                pods.stream().limit(voters).map(Pod::identity).collect(Collectors.joining(",")));
         faults = new AutopilotFaults(this, voters);
         operator = new AutopilotOperator(this);
     }
 
-    Pod addPod(String name, String url, boolean seed) {
+    Pod addPod(String name, String url) {
         int drift = dice(2 * MemberClock.DRIFT_PER_MILLE_MAX + 1) - MemberClock.DRIFT_PER_MILLE_MAX;
         MemberClock clock = new MemberClock(() -> millis * 1_000_000, (dice(2000) - 1000) * 1_000_000_000L, drift);
-        Pod pod = new Pod(numbers++, name, url, seed, clock);
+        Pod pod = new Pod(numbers++, name, url, seeds, clock, newFolder());
         pod.startMillis = millis + dice(2 * ELECTION_MILLIS);
         pods.add(pod);
         return pod;
@@ -149,7 +165,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                 AutopilotConfig.DEFAULTS.withEnabled(true).withRemoveAfter(Duration.ofMillis(REMOVE_AFTER_MILLIS));
         return MemberConfig.DEFAULTS
                 .withName(pod.name)
-                .withCluster(cluster -> cluster.withInitialMembers(Optional.of(seeds))
+                .withCluster(cluster -> cluster.withInitialMembers(Optional.of(pod.seeds))
                         .withToken(pod.token)
                         .withForceNew(pod.force)
                         .withAutopilot(autopilot))
@@ -160,10 +176,13 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     }
 
     Data newData(Instance stored) {
+        return new Data(
+                stored.id(), stored.clusterId(), new SimulatedDisk(stored.id()), new SimulatedStorage(), newFolder());
+    }
+
+    Path newFolder() {
         try {
-            Path snapshots = Files.createDirectory(folder.resolve("d" + numbers++));
-            return new Data(
-                    stored.id(), stored.clusterId(), new SimulatedDisk(stored.id()), new SimulatedStorage(), snapshots);
+            return Files.createDirectory(folder.resolve("d" + numbers++));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -176,6 +195,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     long nextLong() {
         return random.nextLong();
+    }
+
+    boolean isQuiet() {
+        return quiet;
     }
 
     long millis() {
@@ -225,7 +248,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     void wipe(Pod pod) {
         kill(pod);
-        pod.directory = new InstanceDirectory(pod.identity());
+        pod.directory = new InstanceDirectory(pod.name);
     }
 
     /** Called when a process has ended by itself. */
@@ -235,6 +258,18 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         kill(pod);
         if (cause instanceof MemberRemovedException) {
             count(Kind.STOPPED_AS_REMOVED);
+        } else if (cause instanceof RestartException) {
+            pod.startMillis = millis;
+        } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("corrupt a second time")) {
+            count(Kind.SECOND_CORRUPTION);
+            pod.directory
+                    .asides
+                    .values()
+                    .removeIf(aside -> pod.directory.isCorrupt(aside.data())); // as its message advises
+        } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("member update")) {
+            rules.require(
+                    !process.hasWritten && pod.url.startsWith("https"), "a wrong URL is refused before any write", pod);
+            count(Kind.URL_REFUSED);
         } else if (cause instanceof AutopilotException && !pod.hasSoundDirectory()) {
             count(Kind.DIRECTORY_REFUSED);
         } else if (cause instanceof AutopilotException && FailureText.of(cause).startsWith("force-new")) {
@@ -253,8 +288,19 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         }
     }
 
+    /** Called when an instance deletes a request of {@code quoratectl recover}. */
+    void responded(InstanceDirectory directory, Request request, State state) {
+        if (request == Request.RECOVER && state == State.REFUSED) {
+            count(Kind.RECOVER_REFUSED);
+            directory.refusedForce = quiet;
+        }
+    }
+
     /** Called after each change of a record. */
     void stored(InstanceProcess process) {
+        if (process.directory.export != null) {
+            count(Kind.EXPORTED);
+        }
         if (!quiet) {
             faults.aimAt(process);
         }
@@ -355,13 +401,28 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             rules.require(repairs < REPAIRS_MAX, "the remedies lead to a whole cluster");
             operator.repair();
         }
+        checkAllWrites();
+        if (dice(4) == 0) {
+            joinWithoutCertificate(Objects.requireNonNull(pods.get(0).process));
+        } else if (dice(3) == 0) {
+            new AutopilotChanges(this).run();
+            planned.clear();
+            checkAllWrites();
+        }
+    }
+
+    private void checkAllWrites() {
         List<InstanceProcess> all =
                 pods.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
         repeat("a write succeeds after the faults", () -> write(all.get(dice(all.size()))));
         all.forEach(process -> repeat("each instance has all writes", () -> read(process)));
-        if (dice(4) == 0) {
-            joinWithoutCertificate(all.get(0));
-        }
+    }
+
+    void awaitUnderLoad(String rule, BooleanSupplier condition) {
+        await(rule, () -> {
+            useAnyInstance();
+            return condition.getAsBoolean();
+        });
     }
 
     /** Waits until the cluster is whole, or has not changed its directories and members for a while. */
@@ -397,7 +458,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     }
 
     /** Returns whether all instances are ready members of one cluster, in which exactly the seeds vote. */
-    private boolean isWhole() {
+    boolean isWhole() {
         long clusterId = pods.get(0).directory.clusterId();
         for (Pod pod : pods) {
             InstanceProcess process = pod.process;
@@ -413,12 +474,12 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         return rules.cluster(clusterId).members().size() == pods.size();
     }
 
-    /**
-     * Data that was set aside is deleted, unless a forced recovery came later and the instance reports that it stays.
-     */
+    /** Data that was set aside is deleted, unless a disaster came between and the instance reports that it stays. */
     private boolean hasSettledOldData(InstanceProcess process) {
         return process.directory.asides.entrySet().stream()
-                .allMatch(aside -> aside.getValue().data().clusterId() != process.clusterId
+                .allMatch(aside -> (aside.getValue().data().clusterId() != process.clusterId
+                                || aside.getValue().isExported()
+                                || process.directory.isCorrupt(aside.getValue().data()))
                         && process.reports(aside.getKey() + " is kept"));
     }
 
@@ -436,7 +497,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         List<Pod> left = pods.stream()
                 .filter(pod -> pod.seed && !pod.surplus && !without.contains(pod))
                 .toList();
-        Set<Long> ids = left.stream().map(pod -> pod.directory.memberId()).collect(Collectors.toSet());
+        Set<Long> ids = left.stream()
+                .filter(pod -> !pod.directory.isCorrupt(pod.directory.data))
+                .map(pod -> pod.directory.memberId())
+                .collect(Collectors.toSet());
         long changed = cluster.configurations.lastKey();
         boolean lags = left.stream()
                 .filter(pod -> cluster.members().containsKey(pod.directory.memberId()))
@@ -458,7 +522,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         await("the time passes", () -> enabled.isDone() || millis > end);
         if (enabled.isDone()) {
             rules.authenticationEnabled();
-            Pod late = addPod("late", "http://late:2380", false);
+            Pod late = addPod("late", "http://late:2380");
             network.route(late);
             await(
                     "an instance without a certificate is told so",

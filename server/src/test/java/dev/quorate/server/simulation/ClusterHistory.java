@@ -16,6 +16,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What has happened in one cluster, derived from the applied entries and the responses to clients. */
@@ -27,6 +29,7 @@ final class ClusterHistory {
     final Map<Long, Entry> applied = new HashMap<>();
     final Map<Long, Long> admittedAt = new HashMap<>(); // index of the entry, by member id
     final List<Write> confirmed = new ArrayList<>();
+    final List<Write> restored = new ArrayList<>(); // from the snapshot of the bootstrap
     final NavigableMap<Long, Map<Long, Member>> configurations = new TreeMap<>(); // by the index of their entry
     long lastFounderIndex; // the log begins with an entry for each founder
     long revision; // the highest of all responses
@@ -42,6 +45,7 @@ final class ClusterHistory {
         Map<Long, Member> first = new TreeMap<>();
         founders.forEach(founder -> first.put(founder.id(), founder));
         configurations.put(0L, first);
+        founders.stream().filter(Member::learner).forEach(learner -> admittedAt.put(learner.id(), lastFounderIndex));
     }
 
     /** Continues a history from the store of a survivor, which had these acknowledged writes. */
@@ -57,7 +61,13 @@ final class ClusterHistory {
         admittedAt.values().removeIf(index -> index > appliedIndex);
         configurations.putAll(parent.configurations.headMap(appliedIndex, true));
         confirmed.addAll(kept);
+        restored.addAll(parent.restored);
         revision = kept.stream().mapToLong(Write::revision).max().orElse(0);
+    }
+
+    /** Returns the restored writes, and those of the acknowledged ones that pass a test. */
+    List<Write> writes(Predicate<Write> test) {
+        return Stream.concat(restored.stream(), confirmed.stream().filter(test)).toList();
     }
 
     /** Returns the history that was bootstrapped. */
@@ -97,6 +107,11 @@ final class ClusterHistory {
                     MemberRecords.decodeContext(change.context()).member());
         } else if (change.type() == ConfChange.Type.REMOVE_NODE) {
             next.remove(change.nodeId());
+        } else if (change.type() == ConfChange.Type.UPDATE_NODE) {
+            List<String> urls =
+                    MemberRecords.decodeContext(change.context()).member().peerUrls();
+            next.computeIfPresent(
+                    change.nodeId(), (id, old) -> new Member(id, old.name(), urls, List.of(), old.learner()));
         } else {
             next.computeIfPresent(
                     change.nodeId(), (id, old) -> new Member(id, old.name(), old.peerUrls(), List.of(), false));

@@ -4,14 +4,17 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Data directory of a simulated instance. It survives crashes; a wipe replaces it with a new one. */
 final class InstanceDirectory {
-    /** Name and URL of the instance that has written it. */
+    /** Name of the instance that has written it. */
     final String owner;
 
     @Nullable
@@ -29,9 +32,21 @@ final class InstanceDirectory {
     boolean hadToken;
     boolean damaged;
     boolean hadFlag; // force-new-cluster has been set since a start that ran Raft or forced a recovery
-    boolean refusedForce;
+    boolean refusedForce; // after the faults, and also for a request
+    boolean requestActed;
+    final List<Data> corrupt = new ArrayList<>();
 
-    record Aside(Bytes record, Data data) {}
+    @Nullable
+    Request request; // of quoratectl recover
+
+    @Nullable
+    Backup export; // until the instance has a cluster again
+
+    record Aside(Bytes record, Data data) {
+        boolean isExported() {
+            return Instance.decode(record).clusterId() == 0;
+        }
+    }
 
     /** Store and log. The ids are those in the head of the log. */
     record Data(long memberId, long clusterId, SimulatedDisk log, SimulatedStorage store, Path snapshots) {}
@@ -49,7 +64,19 @@ final class InstanceDirectory {
     }
 
     boolean isEmpty() {
-        return data == null && asides.isEmpty() && clusterId() == 0 && !damaged;
+        return (export != null || (data == null && asides.isEmpty())) && clusterId() == 0 && !damaged;
+    }
+
+    boolean isCorrupt(@Nullable Data some) {
+        return corrupt.stream().anyMatch(known -> some != null && known.store() == some.store());
+    }
+
+    /** Runs {@code quoratectl recover}. */
+    void submit(Request next) {
+        if (record != null && request != Request.RECOVER) {
+            request = next;
+            requestActed = false;
+        }
     }
 
     /** Returns a copy. It shares the data, since no process may get as far as opening that. */

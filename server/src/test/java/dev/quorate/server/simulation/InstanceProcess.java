@@ -5,6 +5,10 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotImage;
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
@@ -19,17 +23,22 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
+import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceStore;
 import dev.quorate.server.autopilot.JoinProtocol;
+import dev.quorate.server.autopilot.KnownData;
 import dev.quorate.server.autopilot.LocalInstance;
 import dev.quorate.server.autopilot.MemberAutopilot;
+import dev.quorate.server.autopilot.Repair;
+import dev.quorate.server.autopilot.RepairSteps;
 import dev.quorate.server.autopilot.Report;
 import dev.quorate.server.autopilot.SeedCalls;
+import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
@@ -44,20 +53,24 @@ import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Process of an instance with the autopilot. It starts in the order of {@code MemberStartup}. */
 final class InstanceProcess extends SimulatedProcess {
-    private static final RowFiles FORMAT = new RowFiles();
+    static final RowFiles FORMAT = new RowFiles();
 
     final Pod pod;
     final InstanceDirectory directory;
@@ -67,7 +80,8 @@ final class InstanceProcess extends SimulatedProcess {
     private final AutopilotSimulation world;
     private final AutopilotRules rules;
     private final MemberConfig config;
-    private @Nullable MemberAutopilot pilot;
+    private @Nullable UnaryOperator<Throwable> pilot;
+    private @Nullable SimulatedEngine rows;
     private @Nullable Throwable failure;
     private final Set<String> problems = new TreeSet<>();
     private String awaited = "";
@@ -100,13 +114,27 @@ final class InstanceProcess extends SimulatedProcess {
 
     void start() {
         rules.recovery.observe(this);
-        LocalInstance self = new LocalInstance(config, new Store(), world::nextLong);
+        LocalInstance self = new LocalInstance(config, new Store(), world::nextLong, world.network::membersAt);
         rules.opened(this);
+        pilot = self::onFailure;
         SeedCalls seeds = new SeedCalls(
                 self, this::ask, new Actions(new ProblemGauges(), null), pod.clock, timer, text -> awaited = text);
-        JoinProtocol protocol = new JoinProtocol(seeds, () -> pod.hasBackup ? "has a backup" : "");
+        List<String> urls =
+                pod.seeds.members().values().stream().flatMap(List::stream).toList();
+        KnownData known = new KnownData(
+                seeds,
+                () -> pod.backups.isEmpty() ? "" : "has a backup",
+                pod.restores ? new InitialSnapshots(pod.backupFolder, null, FORMAT, urls)::find : null);
+        RepairSteps repair = new RepairSteps(seeds, FORMAT);
+        repair.run();
+        join(seeds, known, repair);
+    }
+
+    /** Follows {@code BlockingJoin}. */
+    private void join(SeedCalls seeds, KnownData known, RepairSteps repair) {
+        JoinProtocol protocol = new JoinProtocol(seeds, known, repair);
         after(protocol.checkRemoval(), () -> {
-            if (!self.isWaiting()) {
+            if (!protocol.isWaiting()) {
                 boot(seeds);
                 return;
             }
@@ -115,9 +143,33 @@ final class InstanceProcess extends SimulatedProcess {
             port = waiting;
             after(protocol.await(), () -> {
                 waiting.close();
-                timer.schedule(() -> boot(seeds), world.dice(100), TimeUnit.MILLISECONDS);
+                repair.run();
+                Runnable next = seeds.self().isWaiting() ? () -> join(seeds, known, repair) : () -> boot(seeds);
+                timer.schedule(next, world.dice(100), TimeUnit.MILLISECONDS);
             });
         });
+    }
+
+    /** Fails as a read of the data does. */
+    void verifyChecksums() {
+        if (directory.isCorrupt(directory.data)) {
+            throw new StorageException("cannot read the store", new ChecksumException("wrong checksum", null));
+        }
+    }
+
+    /** Writes a backup, unless there is one of this second, or a snapshot is being installed. */
+    void backUp() {
+        Path file = pod.backupFolder.resolve(InitialSnapshots.backupName(pod.clock.wallMillis()));
+        SimulatedEngine engine = Objects.requireNonNull(rows);
+        long index = StoreReplacement.storedIndex(engine);
+        if (index > 0 && pod.backups.stream().noneMatch(backup -> backup.file().equals(file))) {
+            ClusterHistory cluster = rules.cluster(clusterId);
+            pod.backups.add(Backup.write(
+                    file,
+                    FORMAT.image(engine, Buckets.ALL),
+                    cluster,
+                    cluster.writes(write -> write.entry().index() <= index)));
+        }
     }
 
     private CompletableFuture<Bytes> ask(String url, Bytes request, long timeoutNanos) {
@@ -142,9 +194,11 @@ final class InstanceProcess extends SimulatedProcess {
         Data data = directory.data == null ? world.newData(stored) : directory.data;
         directory.data = data;
         survive();
+        verifyChecksums();
         SimulatedDisk disk = data.log();
         ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
         SimulatedEngine engine = new SimulatedEngine(this, data.store());
+        rows = engine;
         received.recover(engine, disk.mark());
         UrlNetwork.Port transport = world.network.port(this, data.memberId(), data.clusterId());
         Peers peers = new Peers(transport, transport);
@@ -156,7 +210,7 @@ final class InstanceProcess extends SimulatedProcess {
         seeds.self()
                 .adopt(data.memberId(), data.clusterId(), restored.membership().member(data.memberId()));
         MemberAutopilot autopilot = new MemberAutopilot(seeds, restored, peers, this::fail);
-        pilot = autopilot;
+        pilot = autopilot::onFailure;
         clusterId = data.clusterId();
         appliedIndex = restored.restoredIndex();
         if (pod.force && directory.hadFlag) {
@@ -217,11 +271,15 @@ final class InstanceProcess extends SimulatedProcess {
             if (member != null && !isDead()) {
                 member.dispatchWatchEvents();
             }
-            if (failure instanceof MemberRemovedException && pilot != null && !isDead()) {
-                pilot.removed();
-            }
         } catch (RuntimeException e) {
             fail(e);
+        }
+        if (failure != null && pilot != null && !isDead()) {
+            try {
+                failure = pilot.apply(failure);
+            } catch (RuntimeException e) {
+                failure = e;
+            }
         }
         if (failure != null && !isDead()) {
             world.stopped(this, failure);
@@ -329,7 +387,7 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     /** The process may die before and after each change. */
-    private final class Store implements InstanceStore {
+    private final class Store implements InstanceStore, RecoverRequests {
         @Override
         public @Nullable Bytes read() {
             return directory.record;
@@ -342,6 +400,7 @@ final class InstanceProcess extends SimulatedProcess {
                 rules.stores(InstanceProcess.this, next);
                 directory.record = record;
                 directory.written = next;
+                directory.export = next.clusterId() == 0 ? directory.export : null;
             });
         }
 
@@ -359,25 +418,65 @@ final class InstanceProcess extends SimulatedProcess {
                         new Aside(Objects.requireNonNull(directory.record), Objects.requireNonNull(directory.data)));
                 directory.record = null;
                 directory.data = null;
+                directory.request = null;
             });
         }
 
         @Override
         public @Nullable SurvivorLog readLog() {
-            Data data = directory.data;
-            if (data == null) {
-                return null;
-            }
+            return directory.data == null
+                    ? null
+                    : withStore((engine, log) -> Optional.ofNullable(log)).orElse(null);
+        }
+
+        @Override
+        public <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
+            verifyChecksums();
+            Instance stored = Objects.requireNonNull(directory.written);
+            Data data = directory.data == null ? world.newData(stored) : directory.data;
+            directory.data = data;
             SimulatedDisk disk = data.log();
             SimulatedEngine engine = new SimulatedEngine(InstanceProcess.this, data.store());
             ReceivedSnapshots.in(data.snapshots(), FORMAT).recover(engine, disk.mark());
             engine.flush();
-            return new SurvivorLog(
+            SurvivorLog log = new SurvivorLog(
                     data.memberId(),
                     data.clusterId(),
                     new StoredLog(disk.state(), disk.mark(), disk.entries()),
                     StoreReplacement.storedIndex(engine),
                     Membership.restore(engine));
+            T result = work.apply(engine, stored.repair().step() == Repair.Step.RESTORE ? null : log);
+            data.store().crash(world); // what was not flushed may be lost
+            return result;
+        }
+
+        @Override
+        public Path saveSnapshot(String name, SnapshotImage image) {
+            Data data = Objects.requireNonNull(directory.data);
+            Path file = world.newFolder().resolve(name);
+            change(() -> directory.export =
+                    Backup.write(file, image, rules.cluster(data.clusterId()), rules.recovery.writesIn(data)));
+            return file;
+        }
+
+        @Override
+        public RecoverRequests requests() {
+            return this;
+        }
+
+        @Override
+        public Optional<Request> pending() {
+            return Optional.ofNullable(directory.request);
+        }
+
+        @Override
+        public void respond(Request request, State state, String text) {
+            survive();
+            if (state != State.ACCEPTED && directory.request == request) {
+                directory.request = null;
+                world.responded(directory, request, state);
+            }
+            survive();
         }
 
         @Override
@@ -389,7 +488,11 @@ final class InstanceProcess extends SimulatedProcess {
                 log.entries().forEach(entry -> disk.put(entry, rules));
                 disk.put(log.state(), rules);
                 Data data = new Data(next.id(), next.clusterId(), disk, before.store(), before.snapshots());
-                rules.recovery.forces(InstanceProcess.this, before, data, old.applied());
+                if (before.clusterId() == next.clusterId()) {
+                    rules.restartsLog(InstanceProcess.this, before, data);
+                } else {
+                    rules.recovery.forces(InstanceProcess.this, before, data, old.applied());
+                }
                 directory.data = data;
                 directory.record = record;
                 directory.written = next;
@@ -432,7 +535,7 @@ final class InstanceProcess extends SimulatedProcess {
         public List<Long> apply(List<Entry> entries) {
             requireAlive();
             for (Entry entry : entries) {
-                rules.applies(InstanceProcess.this, entry);
+                rules.applies(InstanceProcess.this, rules.cluster(clusterId), entry);
                 appliedIndex = Math.max(appliedIndex, entry.index());
             }
             return real.apply(entries);

@@ -7,13 +7,19 @@ import dev.quorate.api.model.Member;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.Repair;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.ClusterHistory.Write;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Rules 8 to 10 and 12 of the autopilot (ADR 0041), which must hold whatever the operator does. */
 final class RecoveryRules {
@@ -26,7 +32,10 @@ final class RecoveryRules {
     // No map here is iterated.
     private final Map<InstanceProcess, Long> noQuorumMillis = new HashMap<>(); // when it last could reach none
     private final Map<InstanceProcess, Long> dataCallMillis = new HashMap<>(); // of the last caller with data
+    private final Map<InstanceProcess, List<ExportCall>> exportCalls = new HashMap<>();
     private final Map<Long, Long> applied = new HashMap<>(); // highest index, by member id
+
+    private record ExportCall(Backup file, long millis) {}
 
     RecoveryRules(AutopilotSimulation world, AutopilotRules rules) {
         this.world = world;
@@ -55,7 +64,7 @@ final class RecoveryRules {
         ClusterHistory cluster = rules.cluster(clusterId);
         return seeds.stream().anyMatch(InstanceProcess::isLeader)
                 || (process.node == null
-                        && process.pod.force
+                        && (process.pod.force || process.directory.request == Request.RECOVER)
                         && cluster.parent == null
                         && cluster.configurations.size() == 1
                         && ClusterHistory.hasMajority(
@@ -87,7 +96,12 @@ final class RecoveryRules {
                 .toList();
     }
 
+    List<Write> writesIn(Data data) {
+        return rules.cluster(data.clusterId()).writes(write -> holds(data, write));
+    }
+
     void deletes(InstanceProcess process, Data old) {
+        rules.require(!process.directory.isCorrupt(old), "only a person deletes corrupt data", process);
         Data current = Objects.requireNonNull(process.directory.data);
         for (Write write : acknowledgedIn(old)) {
             rules.require(holds(current, write), LAST_COPY, process, write);
@@ -101,10 +115,13 @@ final class RecoveryRules {
      * its clients exactly those writes of the old one that the survivor had.
      */
     void forces(InstanceProcess process, Data old, Data next, long appliedIndex) {
-        rules.require(process.pod.force && !process.directory.hadFlag, "a forced recovery acts once", process);
+        InstanceDirectory directory = process.directory;
+        boolean requested = directory.request == Request.RECOVER && !directory.requestActed;
+        rules.require(requested || (process.pod.force && !directory.hadFlag), "a forced recovery acts once", process);
+        directory.requestActed = true;
         requireNoQuorum(process, "a forced recovery never acts against a quorum that it can reach");
         rules.require(process.pod.seed, "only seeds vote", process);
-        process.directory.hadFlag = true;
+        directory.hadFlag = process.pod.force;
         List<Write> kept = acknowledgedIn(old);
         rules.forked(old, next, appliedIndex, kept);
         kept.forEach(write -> rules.require(holds(next, write), LAST_COPY, process, write));
@@ -117,6 +134,8 @@ final class RecoveryRules {
         if (before != null
                 && before.stage() == Stage.MEMBER
                 && next.stage() == Stage.REJOINING
+                && !process.directory.isCorrupt(process.directory.data)
+                && next.self().peerUrls().equals(before.self().peerUrls())
                 && rules.cluster(before.clusterId()).members().containsKey(before.id())) {
             requireNoQuorum(process, "an instance leaves no working quorum for another history");
         }
@@ -142,16 +161,33 @@ final class RecoveryRules {
         boolean hasData = told.stage() == Stage.MEMBER || told.stage() == Stage.REJOINING;
         if (hasData && caller.pod.token.equals(process.pod.token)) {
             dataCallMillis.put(process, world.millis());
+        } else if (told.repair().step() == Repair.Step.EXPORTED
+                && caller.directory.export != null
+                && caller.pod.token.equals(process.pod.token)) {
+            exportCalls
+                    .computeIfAbsent(process, none -> new ArrayList<>())
+                    .add(new ExportCall(caller.directory.export, world.millis()));
         }
     }
 
-    void bootstraps(InstanceProcess founder, List<Member> founders) {
+    /** Returns the writes that the new cluster begins with. */
+    List<Write> bootstraps(InstanceProcess founder, Instance record) {
+        List<Member> founders = record.members();
+        KnownSnapshot chosen = record.repair().snapshot();
+        Backup source = chosen == null ? null : world.operator.backupAt(Path.of(chosen.path()));
+        Predicate<Backup> kept = known -> source != null && source.revision() >= known.revision();
+        for (ExportCall export : exportCalls.getOrDefault(founder, List.of())) {
+            rules.require(
+                    world.millis() - export.millis > 5 * ELECTION_MILLIS || kept.test(export.file),
+                    KNOWN_DATA,
+                    "of an export");
+        }
         Long call = dataCallMillis.get(founder);
         rules.require(call == null || world.millis() - call > 5 * ELECTION_MILLIS, KNOWN_DATA, "it was called");
         boolean calm = world.network.faultMillis() < founder.startMillis - 4 * ELECTION_MILLIS;
         for (Pod pod : world.pods) {
             boolean listed = founders.stream().anyMatch(member -> member.id() == pod.directory.memberId());
-            rules.require(!listed || !pod.hasBackup, KNOWN_DATA, pod, "has a backup");
+            rules.require(!listed || pod.backups.stream().allMatch(kept), KNOWN_DATA, pod, "has a backup");
             InstanceProcess learner = pod.seed || pod.surplus || founder.pod.surplus ? null : pod.process;
             boolean calls = learner != null
                     && learner.node != null
@@ -160,6 +196,7 @@ final class RecoveryRules {
                     && world.pods.stream().noneMatch(other -> other.surplus);
             rules.require(!calm || !calls, KNOWN_DATA, pod, "runs");
         }
+        return source == null ? List.of() : source.writes();
     }
 
     // ---------------------------------------------------------------- rule 12

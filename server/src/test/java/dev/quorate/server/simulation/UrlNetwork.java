@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
 import dev.quorate.raft.simulation.Chance;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerCallException;
@@ -101,7 +102,15 @@ final class UrlNetwork {
 
     private @Nullable Port portAt(@Nullable String url) {
         Pod pod = addresses.get(url);
-        return pod == null || pod.process == null ? null : pod.process.port;
+        return pod == null || pod.process == null || !pod.url.equals(url) ? null : pod.process.port;
+    }
+
+    /** Returns the members that the instance at a URL knows. */
+    List<Member> membersAt(String url) {
+        Port port = portAt(url);
+        return port == null || port.process.member == null
+                ? List.of()
+                : port.process.member.membership().members();
     }
 
     /** Calls the instance at a URL. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -17,6 +18,7 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +53,23 @@ class InterruptedRecoveryTest {
     }
 
     private static InstanceFolder open(Path data) {
-        return new InstanceFolder(data, () -> DataDir.open(data, null)::close, () -> true, () -> null);
+        InstanceFolder.Storage unused = new InstanceFolder.Storage() {
+            @Override
+            public boolean holdsLog() {
+                return true;
+            }
+
+            @Override
+            public boolean holdsStore() {
+                return true;
+            }
+
+            @Override
+            public <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        return new InstanceFolder(data, () -> DataDir.open(data, null)::close, unused, new RecoverFiles(data, () -> 0));
     }
 
     private static WalContent log(Path data) {

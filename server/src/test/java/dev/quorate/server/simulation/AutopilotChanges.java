@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
+
+import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.model.Member;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Changes the seeds or the peer URLs of a whole cluster, under writes and crashes. It follows the manual as a
+ * StatefulSet does: from the last pod to the first, and only when the previous one is ready.
+ */
+final class AutopilotChanges {
+    private final AutopilotSimulation world;
+    private final List<Pod> pods;
+    private String scheme = "http";
+
+    AutopilotChanges(AutopilotSimulation world) {
+        this.world = world;
+        pods = world.pods;
+    }
+
+    void run() {
+        Pod last = lastFirst().get(0);
+        if (!last.seed && world.dice(2) == 0) {
+            world.kill(last);
+            last.url = "http://moved:2380";
+            world.network.route(last);
+            world.awaitUnderLoad("a learner joins anew at another address", world::isWhole);
+            restart(last);
+            world.awaitUnderLoad("a learner joins anew at another address", world::isWhole);
+        }
+        if (world.dice(2) == 0) {
+            moveToHttps();
+        }
+        resize(1 + 2 * world.dice(3));
+        resize(1 + 2 * world.dice(3));
+    }
+
+    private String urlOf(String name) {
+        return scheme + "://" + name + ":2380";
+    }
+
+    private int seedCount() {
+        return (int) pods.stream().filter(pod -> pod.seed).count();
+    }
+
+    private void setSeeds(int count) {
+        world.seeds = InitialCluster.parse(IntStream.range(0, count)
+                .mapToObj(n -> "app-" + n + "=" + urlOf("app-" + n))
+                .collect(Collectors.joining(",")));
+    }
+
+    private List<Pod> lastFirst() {
+        return pods.stream()
+                .sorted(Comparator.<Pod, String>comparing(pod -> pod.name).reversed())
+                .toList();
+    }
+
+    private void restart(Pod pod) {
+        world.kill(pod);
+        boolean seed = world.seeds.members().containsKey(pod.name);
+        pod.becomesSeed = seed && !pod.seed;
+        pod.seed = seed;
+        pod.seeds = world.seeds;
+        pod.force = false;
+        pod.url = urlOf(pod.name);
+        world.network.route(pod);
+    }
+
+    private void awaitReady(Pod pod) {
+        if (world.dice(3) == 0) {
+            world.after(world.dice(2 * ELECTION_MILLIS), () -> world.kill(pods.get(world.dice(pods.size()))));
+        }
+        world.awaitUnderLoad("a rolling update goes on", () -> pod.process != null && pod.process.ready);
+    }
+
+    private void rollOut(int count) {
+        setSeeds(count);
+        for (Pod pod : lastFirst()) {
+            restart(pod);
+            awaitReady(pod);
+        }
+    }
+
+    private void resize(int count) {
+        int before = seedCount();
+        rollOut(count);
+        if (count == 1 && before > 2 && world.dice(2) == 0) {
+            loseOnlySeed(before);
+            return;
+        }
+        for (Pod pod : lastFirst()) {
+            long id = pod.directory.memberId();
+            if (!pod.seed && memberOf(id).filter(row -> !row.learner()).isPresent()) {
+                change(
+                        id,
+                        cluster -> cluster.memberRemove(id),
+                        () -> memberOf(id).isEmpty());
+            }
+        }
+        for (String name : world.seeds.members().keySet()) {
+            if (pods.stream().noneMatch(pod -> pod.name.equals(name))) {
+                world.network.route(world.addPod(name, urlOf(name)));
+            }
+        }
+        world.awaitUnderLoad("the new seeds vote, and only they", world::isWhole);
+        world.count(count < before ? Kind.SEEDS_REMOVED : Kind.SEEDS_ADDED);
+    }
+
+    /** The former seeds still have a quorum, so the only one in the list must not bootstrap a cluster. */
+    private void loseOnlySeed(int before) {
+        Pod first = lastFirst().get(pods.size() - 1);
+        long end = world.millis() + 20 * ELECTION_MILLIS;
+        world.wipe(first);
+        world.awaitUnderLoad("the time passes", () -> world.millis() > end);
+        world.rules.require(first.directory.isEmpty(), "no cluster is bootstrapped beside former seeds");
+        setSeeds(before);
+        for (Pod pod : pods) {
+            restart(pod);
+        }
+        world.awaitUnderLoad("the former list of seeds leads to a whole cluster", world::isWhole);
+    }
+
+    private void moveToHttps() {
+        scheme = "https";
+        setSeeds(seedCount());
+        for (Pod pod : lastFirst()) {
+            long id = pod.directory.memberId();
+            List<String> urls = List.of(urlOf(pod.name));
+            boolean forgets = pods.size() > 1 && (seedCount() > 2 || !pod.seed) && world.dice(3) == 0;
+            if (forgets) {
+                restart(pod);
+                long end = world.millis() + ELECTION_MILLIS;
+                world.awaitUnderLoad("the time passes", () -> world.millis() > end);
+            }
+            change(
+                    id,
+                    cluster -> cluster.memberUpdate(id, urls),
+                    () -> memberOf(id).stream().allMatch(row -> row.peerUrls().equals(urls)));
+            restart(pod);
+            awaitReady(pod);
+        }
+        world.awaitUnderLoad("a cluster is whole after a change of its peer URLs", world::isWhole);
+        world.count(Kind.URLS_CHANGED);
+    }
+
+    private Optional<Member> memberOf(long id) {
+        long clusterId = lastFirst().get(pods.size() - 1).directory.clusterId();
+        return Optional.ofNullable(world.rules.cluster(clusterId).members().get(id));
+    }
+
+    /** Repeats a request of the operator at the leader until it has taken effect. */
+    private void change(long id, Function<Cluster, CompletableFuture<?>> request, BooleanSupplier done) {
+        world.rules.changedByHand.add(id);
+        world.awaitUnderLoad("the operator can change the members", () -> {
+            for (Pod pod : pods) {
+                InstanceProcess leader = pod.process;
+                if (leader != null && leader.isLeader() && world.millis() % (2 * ELECTION_MILLIS) == 0) {
+                    leader.execute(() -> request.apply(
+                            Objects.requireNonNull(leader.member).services().cluster()));
+                }
+            }
+            return done.getAsBoolean();
+        });
+    }
+}
