@@ -71,12 +71,17 @@ public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> mem
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> path = in.string();
-                case 2 -> kind = Kind.values()[Math.toIntExact(in.varint())];
+                case 2 -> kind = kindOf(in.varint());
                 case 3 -> revision = in.varint();
                 case 4 -> ids.add(in.varint());
                 default -> in.skip();
             }
         }
         return new KnownSnapshot(path, kind, revision, ids);
+    }
+
+    /** A kind of a later release is not restored. */
+    private static Kind kindOf(long number) {
+        return number >= 0 && number < Kind.values().length ? Kind.values()[(int) number] : Kind.PROTECTED;
     }
 }
