@@ -7,7 +7,7 @@ enum Check {
     ACCESS("check --user; without a majority, only --cert and --auth-jwt-token give access"),
     MEMBERS("check its address and its log, then start or replace it"),
     QUORUM(
-            "start the missing members and check their network; if their data is lost, use --force-new-cluster on a voter, or restore a backup"),
+            "start the missing members and check their network; if their data is lost, see docs/operators/disaster-recovery.md (with the autopilot: \"quoratectl recover\" on a survivor)"),
     LAG("unless it catches up, check its disk, processor and network"),
     STALL("check its disk and its log, and restart it"),
     VERSIONS("finish the upgrade, one member at a time"),

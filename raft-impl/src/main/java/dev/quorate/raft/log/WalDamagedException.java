@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class WalDamagedException extends RuntimeException {
     /** Advice for the operator of a member whose log is damaged. */
-    public static final String REMEDY = "Replace this member, or if it is the only one, see \"Recover a single member"
-            + " with a damaged log\" in docs/operators/operations.md";
+    public static final String REMEDY = "Replace this member, or if it is the only one, restore its data: see"
+            + " \"Corrupt member\" in docs/operators/disaster-recovery.md";
 
     private static final long serialVersionUID = 1L;
 

@@ -46,8 +46,8 @@ final class ForcedRecovery {
         if (log != null && log.isRemoved(log.lastIndex())) {
             throw refusal("the log has the removal of this member. Remove the setting, and run \"quoratectl recover\"");
         } else if (log == null || !isWhole(log)) {
-            throw refusal("this instance has not received the whole log of its cluster. Force another seed, or restore"
-                    + " a backup");
+            throw refusal("this instance has not received the whole log of its cluster. Force another seed, or use"
+                    + " --initial-snapshot");
         }
         return new ForcedRecovery(calls, null, log);
     }
