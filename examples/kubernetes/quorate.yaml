@@ -1,5 +1,6 @@
 # Three servers with the autopilot. docs/operators/autopilot.md explains this file, and lists what is untested.
 # The ports have no TLS and no login: keep other pods away from them, or add certificates.
+# If pods have lost their data, follow docs/operators/disaster-recovery.md before you delete any pod.
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,7 +32,7 @@ metadata:
   name: quorate
 spec:
   serviceName: quorate
-  # The three seeds. Further replicas become learners.
+  # The three seeds. Further replicas become learners. For another number of seeds, see "Change the seeds" in autopilot.md.
   replicas: 3
   # The first seed is not ready before the others run.
   podManagementPolicy: Parallel
