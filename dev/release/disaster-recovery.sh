@@ -62,6 +62,8 @@ corrupt_m3() {
   printf xxxx | dd of="$(echo m3.data/member/wal/*.wal)" bs=1 seek=60 conv=notrunc
   start 3
   retry grep 'is kept, since it is corrupt' m3.log
+  # shellcheck disable=SC2034 # the page uses it
+  id=$(ls m3.data/member.removed)
   expect red 3
 }
 
