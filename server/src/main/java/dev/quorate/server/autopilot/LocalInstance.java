@@ -149,10 +149,12 @@ public final class LocalInstance {
      */
     private List<List<String>> urlsInCluster(long id, Function<String, List<Member>> membersAt) {
         SurvivorLog log = store.readLog();
-        List<List<String>> known = new ArrayList<>(List.of(log == null ? List.<String>of() : log.peerUrls()));
+        Map<Long, List<String>> logged = log == null ? Map.of() : log.peerUrls();
+        List<List<String>> known = new ArrayList<>(List.of(logged.getOrDefault(id, List.of())));
         Set<String> peers = new LinkedHashSet<>();
-        (log == null ? now().members() : log.rows().members()).forEach(row -> peers.addAll(row.peerUrls()));
+        logged.values().forEach(peers::addAll);
         seeds.members().values().forEach(peers::addAll);
+        now().members().forEach(row -> peers.addAll(row.peerUrls()));
         peers.removeAll(now().self().peerUrls());
         peers.removeAll(member(id).peerUrls());
         for (String url : peers) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -273,7 +274,14 @@ public final class MemberAutopilot {
             if (seed.stage() == Stage.MEMBER
                     && (row == null || !row.peerUrls().equals(seed.self().peerUrls()))
                     && !membership.isRemoved(seed.id())) {
-                peers.transport().addPeer(seed.id(), seed.self().peerUrls());
+                // The row may also be the newer one, if that seed has still to restart.
+                List<String> listed = row == null ? List.of() : row.peerUrls();
+                peers.transport()
+                        .addPeer(
+                                seed.id(),
+                                Stream.concat(seed.self().peerUrls().stream(), listed.stream())
+                                        .distinct()
+                                        .toList());
             }
         }
         seeds.waitFor("a leader", survey);

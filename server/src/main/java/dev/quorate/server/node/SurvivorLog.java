@@ -14,7 +14,9 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
 
@@ -95,14 +97,20 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
         return ConfState.of(List.copyOf(voters), List.copyOf(learners));
     }
 
-    /** Returns the peer URLs of this member at the end of the log; none if it is not in the store yet. */
-    public List<String> peerUrls() {
-        Member row = rows.member(memberId);
-        return changesUpTo(lastIndex()).stream()
-                .filter(change -> change.type() == ConfChange.Type.UPDATE_NODE && change.nodeId() == memberId)
-                .map(change ->
-                        MemberRecords.decodeContext(change.context()).member().peerUrls())
-                .reduce(row == null ? List.of() : row.peerUrls(), (earlier, later) -> later);
+    /** Returns the peer URLs of the members at the end of the log, by id. The store may lack the latest members. */
+    public Map<Long, List<String>> peerUrls() {
+        Map<Long, List<String>> urls = new TreeMap<>();
+        rows.members().forEach(row -> urls.put(row.id(), row.peerUrls()));
+        for (ConfChange change : changesUpTo(lastIndex())) {
+            if (change.type() == ConfChange.Type.REMOVE_NODE) {
+                urls.remove(change.nodeId());
+            } else if (!MemberRecords.decodeContext(change.context()).promote()) {
+                urls.put(
+                        change.nodeId(),
+                        MemberRecords.decodeContext(change.context()).member().peerUrls());
+            }
+        }
+        return urls;
     }
 
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */

@@ -79,6 +79,11 @@ final class AutopilotChanges {
         world.network.route(pod);
     }
 
+    private void pause(int elections) {
+        long end = world.millis() + (long) elections * ELECTION_MILLIS;
+        world.awaitUnderLoad("the time passes", () -> world.millis() > end);
+    }
+
     private void awaitReady(Pod pod) {
         if (world.dice(3) == 0) {
             world.after(world.dice(2 * ELECTION_MILLIS), () -> world.kill(pods.get(world.dice(pods.size()))));
@@ -122,9 +127,8 @@ final class AutopilotChanges {
     /** The former seeds still have a quorum, so the only one in the list must not bootstrap a cluster. */
     private void loseOnlySeed(int before) {
         Pod first = lastFirst().get(pods.size() - 1);
-        long end = world.millis() + 20 * ELECTION_MILLIS;
         world.wipe(first);
-        world.awaitUnderLoad("the time passes", () -> world.millis() > end);
+        pause(20);
         world.rules.require(first.directory.isEmpty(), "no cluster is bootstrapped beside former seeds");
         setSeeds(before);
         for (Pod pod : pods) {
@@ -142,13 +146,15 @@ final class AutopilotChanges {
             boolean forgets = pods.size() > 1 && (seedCount() > 2 || !pod.seed) && world.dice(3) == 0;
             if (forgets) {
                 restart(pod);
-                long end = world.millis() + ELECTION_MILLIS;
-                world.awaitUnderLoad("the time passes", () -> world.millis() > end);
+                pause(1);
             }
             change(
                     id,
                     cluster -> cluster.memberUpdate(id, urls),
                     () -> memberOf(id).stream().allMatch(row -> row.peerUrls().equals(urls)));
+            if (seedCount() == 2) { // the other voter has to learn that the update is committed
+                pause(1);
+            }
             restart(pod);
             awaitReady(pod);
         }

@@ -260,6 +260,9 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.STOPPED_AS_REMOVED);
         } else if (cause instanceof RestartException) {
             pod.startMillis = millis;
+            if (FailureText.of(cause).contains("corrupt")) {
+                pod.directory.foundCorrupt.add(Objects.requireNonNull(pod.directory.data));
+            }
         } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("corrupt a second time")) {
             count(Kind.SECOND_CORRUPTION);
             pod.directory

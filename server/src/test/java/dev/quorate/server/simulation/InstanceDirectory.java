@@ -35,6 +35,7 @@ final class InstanceDirectory {
     boolean refusedForce; // after the faults, and also for a request
     boolean requestActed;
     final List<Data> corrupt = new ArrayList<>();
+    final List<Data> foundCorrupt = new ArrayList<>(); // a removed member may never read its data
 
     @Nullable
     Request request; // of quoratectl recover

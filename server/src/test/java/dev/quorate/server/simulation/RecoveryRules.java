@@ -101,7 +101,7 @@ final class RecoveryRules {
     }
 
     void deletes(InstanceProcess process, Data old) {
-        rules.require(!process.directory.isCorrupt(old), "only a person deletes corrupt data", process);
+        rules.require(!process.directory.foundCorrupt.contains(old), "only a person deletes corrupt data", process);
         Data current = Objects.requireNonNull(process.directory.data);
         for (Write write : acknowledgedIn(old)) {
             rules.require(holds(current, write), LAST_COPY, process, write);

@@ -159,7 +159,7 @@ final class UrlNetwork {
         private final long memberId;
         private final long clusterId;
         private final Map<String, Handler> handlers = new HashMap<>();
-        private final Map<Long, String> peers = new HashMap<>();
+        private final Map<Long, List<String>> peers = new HashMap<>();
         private final Map<Long, String> introduced = new HashMap<>(); // senders that are not known as members
         private final Set<Long> removed = new HashSet<>();
         private @Nullable Receiver receiver;
@@ -168,6 +168,14 @@ final class UrlNetwork {
             this.process = process;
             this.memberId = memberId;
             this.clusterId = clusterId;
+        }
+
+        /** Returns the first URL of a peer at which a process listens. */
+        private @Nullable String urlOf(long id) {
+            return peers.getOrDefault(id, List.of()).stream()
+                    .filter(url -> portAt(url) != null)
+                    .findFirst()
+                    .orElse(null);
         }
 
         private CompletionStage<Bytes> answer(String name, Bytes request) {
@@ -187,7 +195,7 @@ final class UrlNetwork {
 
         @Override
         public CompletionStage<Bytes> call(long id, String name, Bytes request, long timeoutNanos) {
-            return ask(process, connectedNanos(id) < 0 ? null : peers.get(id), name, request, timeoutNanos);
+            return ask(process, connectedNanos(id) < 0 ? null : urlOf(id), name, request, timeoutNanos);
         }
 
         @Override
@@ -199,7 +207,7 @@ final class UrlNetwork {
         @Override
         public void addPeer(long id, List<String> urls) {
             removed.remove(id);
-            peers.put(id, urls.get(0));
+            peers.put(id, urls);
         }
 
         @Override
@@ -214,7 +222,7 @@ final class UrlNetwork {
             for (Message message : messages) {
                 rules.sends(process, message);
                 long id = message.to();
-                Port target = portAt(peers.getOrDefault(id, introduced.get(id)));
+                Port target = portAt(peers.containsKey(id) ? urlOf(id) : introduced.get(id));
                 if (target != null && !process.isDead()) {
                     carry(process, target.process, () -> target.receive(this, message), () -> {});
                 }
@@ -242,7 +250,7 @@ final class UrlNetwork {
 
         @Override
         public void sendSnapshot(Message message, SnapshotState state) {
-            Port target = portAt(peers.get(message.to()));
+            Port target = portAt(urlOf(message.to()));
             Runnable lost = () -> ended(message, state, false);
             if (target == null) {
                 carry(process, process, lost, () -> {});
@@ -281,7 +289,7 @@ final class UrlNetwork {
 
         @Override
         public long connectedNanos(long id) {
-            Port target = portAt(peers.get(id));
+            Port target = portAt(urlOf(id));
             boolean connected = target != null
                     && target.memberId == id
                     && target.clusterId == clusterId
