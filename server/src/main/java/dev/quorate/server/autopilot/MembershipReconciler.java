@@ -154,7 +154,8 @@ final class MembershipReconciler {
                 < Math.max(
                         member.membership().voters().size(),
                         self.seeds().members().size());
-        if (!asking && (due || (lacksVoters && now - surveyMillis >= self.electionMillis()))) {
+        boolean watches = lacksVoters || decision.obstacle().isPresent();
+        if (!asking && (due || (watches && now - surveyMillis >= self.electionMillis()))) {
             asking = true;
             seeds.survey(this::surveyed);
         }
