@@ -117,9 +117,11 @@ public final class MemberAutopilot {
         Position end = raft == null
                 ? null
                 : new Position(raft.lastTerm(), raft.status().lastIndex());
+        ConsensusStatus status = raft == null ? null : raft.status();
+        long leader = status != null && hasLeader(status) ? status.leaderId() : 0;
         return new Report(
                 now.in(Stage.MEMBER, self.now().history().endingAt(end), membership.members(), false),
-                new Report.Status(raft != null && hasLeader(raft.status()), applying, false));
+                new Report.Status(leader != 0, applying, false, true, leader));
     }
 
     private CompletionStage<Bytes> answer(Bytes request) {
@@ -202,7 +204,7 @@ public final class MemberAutopilot {
 
     /** A recovery needs the log of a stopped member, so the next startup decides on it, with all checks. */
     private void respond(Request request, SeedResponses survey) {
-        Report now = state();
+        Report now = state().checkedAgainst(survey.answers().values());
         Position end = now.instance().history().end();
         if (end == null || self.store().requests().pending().orElse(null) != request) {
             responding = false;

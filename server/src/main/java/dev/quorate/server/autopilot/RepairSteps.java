@@ -48,11 +48,13 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class RepairSteps {
     private static final Logger LOG = Logs.of(RepairSteps.class);
+    private static final long PROGRESS_MILLIS = 5_000;
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
     private final SeedCalls seeds;
     private final LocalInstance self;
     private final @Nullable SnapshotFormat format;
+    private long loggedMillis;
 
     public RepairSteps(SeedCalls seeds, @Nullable SnapshotFormat format) {
         this.seeds = seeds;
@@ -117,11 +119,13 @@ public final class RepairSteps {
     private void restore() {
         Instance own = self.now();
         KnownSnapshot known = own.repair().file();
+        loggedMillis = seeds.millis();
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if each member had an entry
         self.restartLog(self.store().withStore((engine, log) -> {
             try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(known.path()))) {
-                StoreReplacement.install(engine, new SnapshotMark(index, 1, ConfState.EMPTY), file);
+                StoreReplacement.install(
+                        engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
             WriteBatch batch = new WriteBatch();
             for (long former : known.memberIds()) { // they show later that a backup descends from this one
@@ -135,6 +139,16 @@ public final class RepairSteps {
         }));
         seeds.actions.report(
                 Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
+    }
+
+    private void logProgress(long bytes, SnapshotFile file) {
+        if (seeds.millis() - loggedMillis >= PROGRESS_MILLIS) {
+            loggedMillis = seeds.millis();
+            LOG.atInfo()
+                    .addKeyValue("written-bytes", bytes)
+                    .addKeyValue("file-bytes", file.sizeBytes())
+                    .log("restoring the initial snapshot");
+        }
     }
 
     private SurvivorLog applyAll(StorageEngine engine, @Nullable SurvivorLog stored) {

@@ -6,6 +6,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.server.backup.KnownSnapshot;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.apiguardian.api.API;
 
@@ -39,10 +40,11 @@ public record Report(
      * @param applying it has not applied the log that it has received
      * @param forcing it is about to force a recovery
      * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
+     * @param leaderId of that leader; 0 if it is not known
      */
-    record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers) {
+    record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers, long leaderId) {
         Status(boolean hasLeader, boolean applying, boolean forcing) {
-            this(hasLeader, applying, forcing, true);
+            this(hasLeader, applying, forcing, true, 0);
         }
     }
 
@@ -60,6 +62,18 @@ public record Report(
 
     Report with(List<KnownSnapshot> known) {
         return new Report(instance, status, seeds, token, removed, obstacle, known);
+    }
+
+    /**
+     * Returns this report without its leader, if that has stepped down according to its own report. A learner never
+     * campaigns, so it keeps such a leader while it is connected to it.
+     */
+    Report checkedAgainst(Collection<Report> others) {
+        if (others.stream().noneMatch(other -> other.instance.id() == status.leaderId && !other.status.hasLeader)) {
+            return this;
+        }
+        Status checked = new Status(false, status.applying, status.forcing, status.recovers, 0);
+        return new Report(instance, checked, seeds, token, removed, obstacle, snapshots);
     }
 
     /** Returns whether two instances have different histories, and neither may join the other. */
@@ -91,7 +105,8 @@ public record Report(
                 .bool(6, status.hasLeader)
                 .bool(7, status.applying)
                 .bool(8, status.forcing)
-                .bool(9, status.recovers);
+                .bool(9, status.recovers)
+                .varint(11, status.leaderId);
         snapshots.forEach(file -> out.bytesAlways(10, file.encode()));
         return out.toBytes();
     }
@@ -107,6 +122,7 @@ public record Report(
         boolean applying = false;
         boolean forcing = false;
         boolean recovers = false;
+        long leaderId = 0;
         List<KnownSnapshot> snapshots = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
@@ -120,10 +136,11 @@ public record Report(
                 case 8 -> forcing = in.bool();
                 case 9 -> recovers = in.bool();
                 case 10 -> snapshots.add(KnownSnapshot.decode(in.bytes()));
+                case 11 -> leaderId = in.varint();
                 default -> in.skip();
             }
         }
-        Status status = new Status(hasLeader, applying, forcing, recovers);
+        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId);
         return new Report(Instance.decode(instance), status, seeds, token, removed, obstacle, snapshots);
     }
 }

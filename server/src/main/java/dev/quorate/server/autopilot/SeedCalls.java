@@ -109,6 +109,9 @@ public final class SeedCalls {
         });
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> timer.execute(() -> {
+                    List<Report> reports = Stream.concat(survey.answers().values().stream(), Stream.of(state.get()))
+                            .toList();
+                    survey.answers().replaceAll((name, answer) -> answer.checkedAgainst(reports));
                     survey.answers().values().forEach(this::checkSplit);
                     then.accept(survey);
                 }));

@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -33,16 +34,19 @@ public final class StoreReplacement {
 
     private final StorageEngine engine;
     private final long mark;
+    private final LongConsumer progress;
     private final WriteBatch batch = new WriteBatch();
+    private long writtenBytes;
 
     /**
      * Creates a replacement.
      *
      * @param mark durability mark of the batches
      */
-    private StoreReplacement(StorageEngine engine, long mark) {
+    private StoreReplacement(StorageEngine engine, long mark, LongConsumer progress) {
         this.engine = engine;
         this.mark = mark;
+        this.progress = progress;
     }
 
     /**
@@ -62,8 +66,13 @@ public final class StoreReplacement {
      * @param snapshot index, term and configuration of the snapshot
      */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
+        install(engine, snapshot, file, bytes -> {});
+    }
+
+    /** Installs a snapshot, and reports the size of the rows written so far after each batch. */
+    public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file, LongConsumer progress) {
         engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
-        StoreReplacement rows = new StoreReplacement(engine, snapshot.index());
+        StoreReplacement rows = new StoreReplacement(engine, snapshot.index(), progress);
         rows.batch().delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();
         for (Bucket bucket : Buckets.ALL) {
@@ -185,6 +194,8 @@ public final class StoreReplacement {
 
     private void write() {
         engine.write(batch, mark);
+        writtenBytes += batch.sizeBytes();
+        progress.accept(writtenBytes);
         batch.clear();
     }
 }

@@ -64,6 +64,18 @@ final class ReportTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheLeaderOfALearnerUnlessThatHasSteppedDown(boolean leads) {
+        Instance voter = new Instance(OTHER, Stage.MEMBER, History.of(7), List.of(), false, "", false, Repair.NONE);
+        Report leader = new Report(voter, new Report.Status(leads, false, false));
+        Report learner =
+                Report.decode(new Report(FULL, new Report.Status(true, false, false, true, OTHER.id())).encode());
+
+        assertThat(learner.checkedAgainst(List.of(leader)).status().hasLeader()).isEqualTo(leads);
+        assertThat(learner.checkedAgainst(List.of()).status().hasLeader()).isTrue();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {-1, 4, 1L << 32})
     void refusesAnUnknownStage(long stage) {
         assertThatThrownBy(

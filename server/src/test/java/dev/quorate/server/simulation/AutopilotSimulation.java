@@ -124,6 +124,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     private final Path folder;
     private long millis;
     private long events;
+    private long leaderMillis; // when there last was a leader
     private long progress; // number of steps towards a whole cluster
     private int numbers; // of pods, folders and keys
     private boolean quiet; // the faults have ended
@@ -292,7 +293,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     }
 
     /** Called when an instance deletes a request of {@code quoratectl recover}. */
-    void responded(InstanceDirectory directory, Request request, State state) {
+    void responded(InstanceDirectory directory, Request request, State state, String text) {
+        boolean stale = quiet && millis - leaderMillis > 8 * ELECTION_MILLIS;
+        rules.require(
+                !stale || !text.contains("has a leader"), "no recovery is refused for a leader that is gone", text);
         if (request == Request.RECOVER && state == State.REFUSED) {
             count(Kind.RECOVER_REFUSED);
             directory.refusedForce = quiet;
@@ -315,6 +319,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         hash = (hash ^ (process.pod.number + 31 * process.appliedIndex + 961 * millis)) * 1099511628211L;
         if (process.node != null && !process.isDead()) {
             rules.hasStatus(process, process.node.status());
+            leaderMillis = process.isLeader() ? millis : leaderMillis;
         }
         rules.check();
     }

@@ -474,7 +474,7 @@ final class InstanceProcess extends SimulatedProcess {
             survive();
             if (state != State.ACCEPTED && directory.request == request) {
                 directory.request = null;
-                world.responded(directory, request, state);
+                world.responded(directory, request, state, text);
             }
             survive();
         }
