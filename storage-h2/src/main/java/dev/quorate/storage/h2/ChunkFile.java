@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.h2;
 
+import dev.quorate.api.storage.ChecksumException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.SingleFileStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * MVStore's file, in which each commit is one chunk. A single live page keeps its whole chunk, so the live pages of
@@ -30,6 +35,8 @@ final class ChunkFile extends SingleFileStore {
 
     /** Most bytes to rewrite in one commit, which holds each of them on the heap several times. */
     private final int rewriteBytesMax;
+
+    private volatile @Nullable MVStoreException corruption;
 
     /** @param freeBytes returns the free space of the disk */
     ChunkFile(H2Limits limits, LongSupplier freeBytes) {
@@ -63,6 +70,24 @@ final class ChunkFile extends SingleFileStore {
         // The same sync writes the unsaved pages. Both may go to the end of the file, and to the journal.
         long fitting = freeBytes.getAsLong() / 16 * 7 - store.getUnsavedMemory();
         super.compactMoveChunks(fillPercent, Math.min(bytes, Math.max(STEP_BYTES_MIN, fitting)), store);
+    }
+
+    @Override
+    public ByteBuffer readFully(SFChunk chunk, long position, int length) {
+        try {
+            return super.readFully(chunk, position, length);
+        } catch (MVStoreException e) {
+            if (ChecksumException.isIn(e)) {
+                corruption = e;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns why opening has failed. MVStore drops a failed read of a chunk header, and looks for other chunks. */
+    RuntimeException causeOf(RuntimeException failure) {
+        MVStoreException dropped = corruption;
+        return dropped == null || ChecksumException.isIn(failure) ? failure : dropped;
     }
 
     /** Closes the file after a failed attempt to open the store. */

@@ -107,7 +107,8 @@ public final class H2EngineProvider implements StorageEngineProvider {
             } else {
                 chunks.discard();
             }
-            throw new StorageException("cannot open the store " + file + ": " + reason(e), e);
+            RuntimeException cause = chunks.causeOf(e);
+            throw new StorageException("cannot open the store " + file + ": " + reason(cause), cause);
         }
     }
 
