@@ -4,6 +4,7 @@ package dev.quorate.server.backup;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.Member;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
@@ -26,7 +27,7 @@ final class TextSnapshots implements SnapshotFormat {
     /** Returns the rows of a store, without the last line. In a compacted store, no key has the revision. */
     static String rows(List<Long> members, List<Long> removed, long revision, boolean compacted, boolean corrupt) {
         StringBuilder text = new StringBuilder();
-        members.forEach(id -> text.append(row(Buckets.MEMBERS, MemberRecords.key(id), Bytes.EMPTY)));
+        members.forEach(id -> text.append(row(Buckets.MEMBERS, MemberRecords.key(id), member(id))));
         removed.forEach(id -> text.append(row(Buckets.MEMBERS_REMOVED, MemberRecords.key(id), Bytes.EMPTY)));
         text.append(
                 compacted
@@ -36,6 +37,14 @@ final class TextSnapshots implements SnapshotFormat {
             text.append(row(Buckets.ALARM, AlarmRecords.encode(new AlarmMember(1, AlarmType.CORRUPT)), Bytes.EMPTY));
         }
         return text.toString();
+    }
+
+    static String peerUrl(long id) {
+        return "http://m" + id + ".invalid:2380";
+    }
+
+    private static Bytes member(long id) {
+        return MemberRecords.encode(new Member(id, "m" + id, List.of(peerUrl(id)), List.of(), false));
     }
 
     private static String row(Bucket bucket, Bytes key, Bytes value) {

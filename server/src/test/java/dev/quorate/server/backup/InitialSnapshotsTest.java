@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.server.backup.KnownSnapshot.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The seeds have the peer URL of member 1. Member 2 belongs to another cluster. */
+class InitialSnapshotsTest {
+    private static final long OWN = 1;
+    private static final long FOREIGN = 2;
+    private static final List<String> URLS = List.of(TextSnapshots.peerUrl(OWN));
+
+    @TempDir
+    Path folder;
+
+    private Path backup(int day, long member, long revision, boolean alarm, String end) throws IOException {
+        return Files.writeString(
+                folder.resolve("backup-2026-05-0" + day + "T06-00-00Z.db"),
+                TextSnapshots.rows(List.of(member), List.of(), revision, false, alarm) + end);
+    }
+
+    private Path backup(int day, long revision) throws IOException {
+        return backup(day, OWN, revision, false, "good");
+    }
+
+    private static List<KnownSnapshot> find(Path setting) {
+        return new InitialSnapshots(setting, null, new TextSnapshots(), URLS).find();
+    }
+
+    private static KnownSnapshot known(Path file, Kind kind, long revision, Long... members) {
+        return new KnownSnapshot(file.toString(), kind, revision, Set.of(members));
+    }
+
+    @Test
+    void choosesTheHighestRevisionWhateverItsName() throws IOException {
+        backup(1, 5);
+        Path latest = backup(2, 9);
+        backup(3, 7);
+        assertThat(find(folder)).containsExactly(known(latest, Kind.BACKUP, 9, OWN));
+    }
+
+    @Test
+    void findsNothingInAnEmptyDirectory() {
+        assertThat(find(folder)).isEmpty();
+    }
+
+    @Test
+    void reportsAMissingPath() {
+        Path missing = folder.resolve("missing");
+        assertThat(find(missing)).containsExactly(known(missing, Kind.MISSING, 0));
+    }
+
+    @Test
+    void restoresABackupWithTheAlarmCorruptOnlyIfItIsNamed() throws IOException {
+        Path alarmed = backup(2, OWN, 9, true, "good");
+        assertThat(find(folder)).containsExactly(known(alarmed, Kind.PROTECTED, 0, OWN));
+        assertThat(find(alarmed)).containsExactly(known(alarmed, Kind.NAMED, 9, OWN));
+
+        Path sound = backup(1, 5);
+        assertThat(find(folder)).containsExactly(known(sound, Kind.BACKUP, 5, OWN));
+    }
+
+    @Test
+    void restoresAForeignBackupOnlyIfItIsNamed() throws IOException {
+        Path foreign = backup(2, FOREIGN, 9, false, "good");
+        assertThat(find(folder)).containsExactly(known(foreign, Kind.PROTECTED, 0));
+        assertThat(find(foreign)).containsExactly(known(foreign, Kind.NAMED, 9, FOREIGN));
+
+        Path own = backup(1, 5);
+        assertThat(find(folder)).containsExactly(known(own, Kind.BACKUP, 5, OWN));
+    }
+
+    @Test
+    void protectsASnapshotWithAnotherName() throws IOException {
+        Path renamed = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
+        assertThat(find(folder)).containsExactly(known(renamed, Kind.PROTECTED, 0));
+    }
+
+    @Test
+    void failsOnACorruptLatestBackup() throws IOException {
+        backup(1, 5);
+        Path corrupt = backup(2, OWN, 9, false, "bad");
+        assertThatThrownBy(() -> find(folder))
+                .isInstanceOf(SnapshotException.class)
+                .hasMessageContainingAll(corrupt + " is no intact snapshot", "Move it away");
+        assertThatThrownBy(() -> find(corrupt)).hasMessageContaining("Correct initial-snapshot");
+    }
+
+    @Test
+    void skipsACorruptOlderBackupUntilItIsTheLatest() throws IOException {
+        backup(1, 3);
+        Path corrupt = backup(2, OWN, 5, false, "bad");
+        Path latest = backup(3, 9);
+        InitialSnapshots snapshots = new InitialSnapshots(folder, null, new TextSnapshots(), URLS);
+        assertThat(snapshots.find()).containsExactly(known(latest, Kind.BACKUP, 9, OWN));
+
+        Files.delete(latest);
+        assertThatThrownBy(snapshots::find).hasMessageContaining(corrupt + " is no intact snapshot");
+    }
+
+    @Test
+    void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
+        Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
+        InitialSnapshots snapshots = new InitialSnapshots(named, folder, new TextSnapshots(), URLS);
+        backup(2, 5);
+        assertThat(snapshots.find()).containsExactly(known(named, Kind.NAMED, 5, OWN));
+
+        Path newer = backup(3, 9);
+        assertThat(snapshots.find())
+                .containsExactly(known(named, Kind.NAMED, 5, OWN), known(newer, Kind.PROTECTED, 9, OWN));
+    }
+}
