@@ -11,7 +11,11 @@ import dev.quorate.QuorateException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +43,9 @@ abstract class AutopilotInstances {
     private final Queue<EmbeddedMember> started = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "start"));
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.quorate.server.autopilot");
+    private final List<Logger> loggers = Stream.of("dev.quorate.server.autopilot", RecoverFiles.class.getName())
+            .map(name -> (Logger) LoggerFactory.getLogger(name))
+            .toList();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
@@ -56,8 +63,10 @@ abstract class AutopilotInstances {
     @BeforeEach
     void listen() {
         appender.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(appender);
+        for (Logger logger : loggers) {
+            logger.setLevel(Level.INFO);
+            logger.addAppender(appender);
+        }
     }
 
     @AfterEach
@@ -65,8 +74,10 @@ abstract class AutopilotInstances {
         threads.shutdownNow();
         assertThat(threads.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
         started.forEach(EmbeddedMember::close);
-        logger.detachAppender(appender);
-        logger.setLevel(null);
+        for (Logger logger : loggers) {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
+        }
     }
 
     String url(String name) {
@@ -77,7 +88,7 @@ abstract class AutopilotInstances {
         return seeds.stream().map(name -> name + "=" + url(name)).collect(Collectors.joining(","));
     }
 
-    EmbeddedMember.Builder instance(String name, String... changes) {
+    Map<String, String> settings(String name, String... changes) {
         Map<String, String> settings = new HashMap<>(common);
         settings.putAll(
                 Map.of("name", name, "initial-cluster", initialCluster(), "initial-advertise-peer-urls", url(name)));
@@ -86,7 +97,15 @@ abstract class AutopilotInstances {
             String[] pair = change.split("=", 2);
             settings.put(pair[0], pair[1]);
         }
-        return EmbeddedMember.on(work.resolve(name)).memoryBytes(64 << 20).settings(settings);
+        return settings;
+    }
+
+    EmbeddedMember.Builder instance(String name, String... changes) {
+        return instance(work.resolve(name), name, changes);
+    }
+
+    EmbeddedMember.Builder instance(Path data, String name, String... changes) {
+        return EmbeddedMember.on(data).memoryBytes(64 << 20).settings(settings(name, changes));
     }
 
     Future<EmbeddedMember> start(String name, String... changes) {
@@ -110,8 +129,12 @@ abstract class AutopilotInstances {
         return members;
     }
 
+    boolean hasLogged(String text) {
+        return log.stream().anyMatch(line -> line.contains(text));
+    }
+
     void awaitLog(String text) {
-        Conditions.await("the message " + text, () -> log.stream().anyMatch(line -> line.contains(text)));
+        Conditions.await("the message " + text, () -> hasLogged(text));
     }
 
     /** Repeats a call that an election has failed. */
@@ -132,5 +155,14 @@ abstract class AutopilotInstances {
                 .map(Member::name)
                 .sorted()
                 .toList();
+    }
+
+    static void save(EmbeddedMember member, Path file) throws IOException {
+        try (var snapshot = member.maintenance().snapshot().join();
+                OutputStream out = Files.newOutputStream(file)) {
+            for (var chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
+                out.write(chunk.blob().toArray());
+            }
+        }
     }
 }

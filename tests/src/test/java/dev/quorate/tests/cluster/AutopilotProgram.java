@@ -22,14 +22,19 @@ final class AutopilotProgram {
 
     private AutopilotProgram() {}
 
-    /** Replaces the server in a command by this program. The first flag has to be the data directory. */
-    static void replaceServer(ProcessBuilder server) {
-        List<String> flags = server.command().stream()
+    /** Returns the {@code file:} URL with the flags of a command. The first flag has to be the data directory. */
+    static String urlOf(List<String> command) {
+        List<String> flags = command.stream()
                 .skip(1)
                 .map(flag -> flag.substring("--".length()))
                 .toList();
-        String url = flags.get(0).replace("data-dir=", "file:")
+        return flags.get(0).replace("data-dir=", "file:")
                 + flags.stream().skip(1).collect(Collectors.joining("&", "?", ""));
+    }
+
+    /** Replaces the server in a command by this program. */
+    static void replaceServer(ProcessBuilder server) {
+        String url = urlOf(server.command());
         server.command(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",

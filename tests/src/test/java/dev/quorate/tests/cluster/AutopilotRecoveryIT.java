@@ -13,7 +13,6 @@ import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -280,14 +279,5 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         assertHas(member, "last");
         copyLive("a", "copy");
         assertHas(startCopy("copy"), "last");
-    }
-
-    private static void save(EmbeddedMember member, Path file) throws IOException {
-        try (var snapshot = member.maintenance().snapshot().join();
-                OutputStream out = Files.newOutputStream(file)) {
-            for (var chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
-                out.write(chunk.blob().toArray());
-            }
-        }
     }
 }

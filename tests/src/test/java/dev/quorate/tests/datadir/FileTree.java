@@ -47,7 +47,7 @@ public record FileTree(SortedMap<String, Entry> entries) {
     }
 
     /** Reads a directory until two results are equal. They are then its state at one moment, even if threads write. */
-    static FileTree readSettled(Path root) throws IOException {
+    public static FileTree readSettled(Path root) throws IOException {
         FileTree last = read(root);
         for (FileTree next = read(root); !next.equals(last); next = read(root)) {
             last = next;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The files that a command leaves if its process is killed before any of its file operations.
@@ -34,8 +35,19 @@ public final class Interruptions {
 
     /** Runs a command on an existing directory, and records the distinct states from the first to the last one. */
     public static Interruptions of(Path root, Step command) throws IOException {
+        return until(() -> false, root, command);
+    }
+
+    /**
+     * Records no operations after a condition holds. A running member writes on several threads, which tears a copy.
+     */
+    public static Interruptions until(BooleanSupplier over, Path root, Step command) throws IOException {
         Interruptions recorded = new Interruptions(root);
-        command.run(ObservedFiles.of(root, recorded::record));
+        command.run(ObservedFiles.of(root, (operation, paths) -> {
+            if (!over.getAsBoolean()) {
+                recorded.record(operation, paths);
+            }
+        }));
         recorded.record("the end", List.of());
         return recorded;
     }

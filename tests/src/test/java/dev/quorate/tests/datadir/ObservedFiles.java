@@ -68,7 +68,7 @@ public final class ObservedFiles extends FileSystemProvider {
     }
 
     /** Returns a path that is not observed, and on which a member starts quickly, see {@link ObservedChannel}. */
-    static Path quick(Path path) {
+    public static Path quick(Path path) {
         return of(path, (operation, paths) -> {});
     }
 

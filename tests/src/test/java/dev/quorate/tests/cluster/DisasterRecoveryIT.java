@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.cluster;
+
+import static dev.quorate.tests.cluster.SecuredCluster.PREFIX;
+import static dev.quorate.tests.cluster.SecuredCluster.confirm;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.CompactedException;
+import dev.quorate.Entry;
+import dev.quorate.Hold;
+import dev.quorate.Quorate;
+import dev.quorate.Subscription;
+import dev.quorate.Txn;
+import dev.quorate.View;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.tests.cluster.SecuredCluster.Instance;
+import dev.quorate.tests.datadir.FileTree;
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Each disaster, and a change of the peer URLs, with mTLS, authentication and the real {@code quoratectl}. The
+ * instances are embedded stores; {@link DisastersOfProcesses} runs the same tests with processes.
+ */
+@Timeout(600)
+class DisasterRecoveryIT {
+    private static final String YES = "--yes";
+
+    @TempDir
+    Path work;
+
+    SecuredCluster cluster;
+    Instance a;
+    private Instance b;
+    private Instance c;
+    private Instance d;
+
+    @RegisterExtension
+    final AfterTestExecutionCallback report = context -> {
+        if (context.getExecutionException().isPresent()) {
+            System.out.println(cluster.logs());
+        }
+    };
+
+    boolean isEmbedded() {
+        return true;
+    }
+
+    @BeforeEach
+    void create() {
+        cluster = new SecuredCluster(work, isEmbedded());
+        a = cluster.a;
+        b = cluster.b;
+        c = cluster.c;
+        d = cluster.d;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static String succeed(Conditions.Attempt<Program> command) {
+        return Conditions.retry("the success of a command", command, result -> result.exitCode() == 0)
+                .out();
+    }
+
+    private static List<Path> files(Path folder, String suffix) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+                    .toList();
+        }
+    }
+
+    /** Changes the first key of the cluster in those files of a member that have a suffix. */
+    private static void corrupt(Instance instance, String suffix) throws IOException {
+        int changes = 0;
+        for (Path path : files(instance.data().resolve("member"), suffix)) {
+            String content = Files.readString(path, StandardCharsets.ISO_8859_1);
+            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+                for (int at = content.indexOf("first"); at >= 0; at = content.indexOf("first", at + 1)) {
+                    file.seek(at);
+                    file.write('w');
+                    changes++;
+                }
+            }
+        }
+        assertThat(changes).isPositive();
+    }
+
+    private void assertReplaced(Instance instance, long formerId) throws IOException {
+        Conditions.retry("a new id of " + instance.name, instance::id, id -> id != 0 && id != formerId);
+        cluster.assertWhole();
+        assertThat(files(instance.data().resolve("member.removed"), ".wal")).isNotEmpty();
+    }
+
+    @Test
+    void replacesACorruptMemberOnceAndKeepsItsData() throws Exception {
+        cluster.form();
+        long first = c.id();
+        cluster.put("second"); // a garbled last record would count as a torn write
+        c.stop();
+        corrupt(c, ".wal");
+        cluster.start(List.of(c));
+        assertReplaced(c, first);
+        Conditions.retry(
+                "the report", () -> c.ctl("doctor").out(), out -> out.contains("is kept, since it is corrupt"));
+
+        long second = c.id();
+        c.stop();
+        corrupt(c, ".mv.db");
+        c.spawn();
+        assertThat(c.awaitFailure()).contains("corrupt a second time");
+        assertThat(c.id()).isEqualTo(second);
+        DurableFiles.deleteTree(c.data().resolve("member.removed"));
+        cluster.start(List.of(c));
+        assertReplaced(c, second);
+
+        long running = b.id();
+        succeed(() -> b.ctl("defrag")); // writes the rows of rocksdb to a file
+        corrupt(b, ".sst");
+        cluster.put("unflushed");
+        assertThat(b.ctl("defrag").exitCode()).isNotZero();
+        assertReplaced(b, running);
+    }
+
+    private static boolean writeGuarded(Quorate client, Hold hold) {
+        return confirm(() -> client.txn()
+                .when(hold.guard())
+                .then(Txn.put("guarded", ""))
+                .commit()
+                .succeeded());
+    }
+
+    private void awaitKeys(View view) {
+        cluster.awaitKeys("the view", () -> view.snapshot().entries().stream().map(Entry::key));
+    }
+
+    private static void assertEndsCompacted(Subscription watch) {
+        assertThatThrownBy(() -> watch.ended().toCompletableFuture().get(2, TimeUnit.MINUTES))
+                .hasCauseInstanceOf(CompactedException.class);
+    }
+
+    /** Checks that a lock which the store lacks is lost and fenced, and returns its successor. */
+    private static Hold assertFenced(Quorate client, Hold former, String name) {
+        Hold next = confirm(() -> client.lock(name));
+        assertThat(next.token()).isGreaterThan(former.token());
+        assertThat(writeGuarded(client, former)).isFalse();
+        assertThat(writeGuarded(client, next)).isTrue();
+        Conditions.await("the loss of the lock", () -> !former.isHeld());
+        return next;
+    }
+
+    private static void assertRefused(Instance instance, String reason) {
+        Conditions.retry(
+                "the refusal \"" + reason + "\"",
+                () -> {
+                    Program result = instance.recover(YES);
+                    assertThat(result.exitCode()).as("%s", result).isNotZero();
+                    return result;
+                },
+                result -> result.err().contains(reason));
+    }
+
+    private void assertEtcdReplaces(Instance instance) throws Exception {
+        instance.stop();
+        instance.startEtcd();
+        cluster.assertWhole();
+    }
+
+    @Test
+    void recoversFromARunningAndFromAStoppedSurvivor() throws Exception {
+        cluster.form();
+        cluster.start(List.of(d));
+        assertRefused(b, "has a leader");
+        try (Quorate client = cluster.openApplication();
+                View view = client.view(PREFIX);
+                Subscription watch = client.watch(PREFIX, changes -> {})) {
+            Hold kept = confirm(() -> client.lock("kept"));
+            long before = cluster.put("before");
+            a.lead();
+            cluster.lose(List.of(b, c));
+            b.spawn();
+            succeed(a::recover); // once the leader has stepped down
+            FileTree log = FileTree.read(a.data().resolve("member/wal"));
+            assertThat(succeed(a::recover)).contains("c does not answer", "Nothing was changed");
+            assertThat(FileTree.read(a.data().resolve("member/wal"))).isEqualTo(log);
+
+            assertThat(a.recover(YES).out()).contains("Recovered");
+            c.spawn();
+            cluster.assertWhole(d);
+            cluster.assertCompacted(before + 1);
+            assertEndsCompacted(watch);
+            awaitKeys(view);
+            assertThat(writeGuarded(client, kept)).isTrue();
+            assertThat(kept.isHeld()).isTrue();
+
+            d.stop();
+            a.stop();
+            Hold lost = confirm(() -> client.lock("lost"));
+            long unknown = cluster.put("lost");
+            awaitKeys(view);
+            cluster.keys.remove("lost");
+            cluster.lose(List.of(b, c));
+            FileTree stopped = FileTree.read(a.data());
+            assertThat(a.recover().out()).contains("The instance is stopped", "Nothing was changed");
+            assertThat(FileTree.read(a.data())).isEqualTo(stopped);
+
+            assertThat(a.recover(YES).out()).contains("Start it within");
+            cluster.start(cluster.seeds);
+            cluster.assertWhole();
+            cluster.assertCompacted(unknown + 1);
+            awaitKeys(view);
+            assertFenced(client, lost, "lost").close();
+            kept.close();
+        }
+        assertEtcdReplaces(a);
+    }
+
+    @Test
+    void continuesFromALearnerThatHasTheNewestLog() throws Exception {
+        cluster.form();
+        cluster.start(List.of(d));
+        a.stop();
+        long last = cluster.put("last");
+        d.awaitKeys();
+        cluster.lose(List.of(b, c));
+        a.spawn();
+        Conditions.retry("a call of d", a::recover, result -> result.err().contains("d has a newer log"));
+        assertRefused(a, "d has a newer log");
+
+        assertThat(d.recover(YES).out()).contains("Wrote", "--initial-snapshot");
+        List<Path> exported = files(d.data(), "Z.db");
+        assertThat(exported).hasSize(1);
+        cluster.lose(List.of(a));
+        cluster.start(cluster.seeds, "initial-snapshot=" + exported.get(0));
+        cluster.assertWhole(d);
+        cluster.assertCompacted(last + 1);
+    }
+
+    @Test
+    void rejoinsAndRecoversAnEmbeddedSeed() throws Exception {
+        c.embedded = true;
+        cluster.form();
+        Quorate store = c.store();
+        try (View view = store.view(PREFIX)) {
+            long former = c.id();
+            succeed(() -> a.ctl("member", "remove", Long.toHexString(former)));
+            Conditions.retry("a new id", c::id, id -> id != 0 && id != former);
+            cluster.assertWhole();
+            awaitKeys(view);
+
+            c.lead();
+            cluster.lose(List.of(a, b));
+            succeed(c::recover);
+            assertThat(c.recover(YES).out()).contains("Recovered");
+            confirm(() -> store.put(PREFIX + "embedded", ""));
+            cluster.keys.add("embedded");
+            cluster.start(List.of(a, b));
+            cluster.assertWhole();
+            awaitKeys(view);
+        }
+    }
+
+    private Path save(Instance instance, Path file) {
+        succeed(() -> instance.ctl("snapshot", "save", file.toString()));
+        return file;
+    }
+
+    @Test
+    void bootstrapsTwiceFromOneBackup() throws Exception {
+        Path older = Files.createDirectory(work.resolve("older"));
+        Path newer = Files.createDirectory(work.resolve("newer"));
+        cluster.form("initial-snapshot=" + older); // empty so far
+        save(b, older.resolve("backup-2026-05-02T06-00-00Z.db"));
+        cluster.put("saved");
+        Path backup = save(c, newer.resolve("backup-2026-05-01T06-00-00Z.db"));
+        List<String> saved = List.copyOf(cluster.keys);
+        try (Quorate client = cluster.openApplication();
+                View view = client.view(PREFIX)) {
+            Hold hold = confirm(() -> client.lock("lock"));
+            for (Path setting : List.of(newer, backup)) {
+                try (Subscription watch = confirm(() -> client.watch(PREFIX, changes -> {}))) {
+                    long lost = cluster.put("lost");
+                    awaitKeys(view);
+                    cluster.lose(cluster.seeds);
+                    cluster.keys.retainAll(saved);
+
+                    a.spawn("initial-snapshot=" + setting);
+                    cluster.start(List.of(b, c), "initial-snapshot=" + older);
+                    cluster.assertWhole();
+                    cluster.assertCompacted(lost + 1);
+                    assertEndsCompacted(watch);
+                }
+                awaitKeys(view);
+                hold = assertFenced(client, hold, "lock");
+            }
+            hold.close();
+        }
+        cluster.seeds.forEach(Instance::kill);
+        cluster.start(cluster.seeds, "initial-snapshot=" + backup); // the setting has stayed
+        cluster.assertWhole();
+        assertEtcdReplaces(a);
+    }
+
+    @Test
+    void bootstrapsFromASnapshotOfEtcd() throws Exception {
+        cluster.seeds = List.of(d);
+        d.startEtcd();
+        cluster.enableAuth(d);
+        long last = cluster.put("from etcd");
+        Path snapshot = save(d, work.resolve("etcd.db"));
+        d.kill();
+
+        cluster.seeds = List.of(a, b, c);
+        b.embedded = true;
+        b.spawn("initial-snapshot=" + snapshot);
+        cluster.start(List.of(a, c));
+        cluster.assertWhole();
+        cluster.assertCompacted(last + 1);
+    }
+
+    @Test
+    void changesToHttpsWhileAClientWrites() throws Exception {
+        cluster.peerScheme = "http";
+        cluster.form();
+        List<Long> ids = cluster.seeds.stream().map(Instance::id).toList();
+        Set<String> confirmed = ConcurrentHashMap.newKeySet();
+        AtomicBoolean writing = new AtomicBoolean(true);
+        try (Quorate client = cluster.openApplication()) {
+            Thread writer =
+                    new Thread(() -> AutopilotProgram.write(client, "w", writing::get, confirmed::add), "writer");
+            writer.start();
+            try {
+                cluster.peerScheme = "https";
+                for (Instance seed : cluster.seeds) {
+                    String id = Long.toHexString(seed.id());
+                    succeed(() -> seed.ctl("member", "update", id, "--peer-urls=" + seed.peerUrl()));
+                    awaitMore(confirmed);
+                    seed.stop();
+                    awaitMore(confirmed);
+                    cluster.start(List.of(seed));
+                    awaitMore(confirmed);
+                }
+            } finally {
+                writing.set(false);
+                writer.join();
+            }
+            assertThat(confirm(() ->
+                            client.list(AutopilotProgram.PREFIX).map(Entry::key).toList()))
+                    .containsAll(confirmed);
+        }
+        assertThat(cluster.seeds).extracting(Instance::id).isEqualTo(ids);
+        assertThat(cluster.members())
+                .allMatch(member -> member.peerUrls().get(0).startsWith("https:"));
+        cluster.lose(List.of(c)); // only a verified peer may join
+        cluster.start(List.of(c));
+        cluster.assertWhole();
+    }
+
+    private static void awaitMore(Set<String> confirmed) {
+        int before = confirmed.size();
+        Conditions.await("further confirmed writes", () -> confirmed.size() > before + 1);
+    }
+}
