@@ -148,7 +148,7 @@ class AutopilotLife {
         }
         for (Instance seed : cluster.seeds) {
             seed.process().awaitLine("A majority of the seeds has no data");
-            assertThat(seed.hasLogged("force-new-cluster")).isTrue();
+            assertThat(seed.hasLogged("quoratectl recover")).isTrue();
         }
         survivor.process().kill();
         survivor.spawn("--force-new-cluster=true");

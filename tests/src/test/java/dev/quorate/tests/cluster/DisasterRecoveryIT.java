@@ -24,10 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,21 +35,21 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each disaster, and a change of the peer URLs, with mTLS, authentication and the real {@code quoratectl}. The
+ * A corrupt member, a lost quorum and a lost cluster, with mTLS, authentication and the real {@code quoratectl}. The
  * instances are embedded stores; {@link DisastersOfProcesses} runs the same tests with processes.
  */
 @Timeout(600)
 class DisasterRecoveryIT {
-    private static final String YES = "--yes";
+    static final String YES = "--yes";
 
     @TempDir
     Path work;
 
     SecuredCluster cluster;
     Instance a;
-    private Instance b;
-    private Instance c;
-    private Instance d;
+    Instance b;
+    Instance c;
+    Instance d;
 
     @RegisterExtension
     final AfterTestExecutionCallback report = context -> {
@@ -79,12 +76,12 @@ class DisasterRecoveryIT {
         cluster.close();
     }
 
-    private static String succeed(Conditions.Attempt<Program> command) {
+    static String succeed(Conditions.Attempt<Program> command) {
         return Conditions.retry("the success of a command", command, result -> result.exitCode() == 0)
                 .out();
     }
 
-    private static List<Path> files(Path folder, String suffix) throws IOException {
+    static List<Path> files(Path folder, String suffix) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(
                             file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
@@ -152,7 +149,7 @@ class DisasterRecoveryIT {
                 .succeeded());
     }
 
-    private void awaitKeys(View view) {
+    void awaitKeys(View view) {
         cluster.awaitKeys("the view", () -> view.snapshot().entries().stream().map(Entry::key));
     }
 
@@ -171,7 +168,7 @@ class DisasterRecoveryIT {
         return next;
     }
 
-    private static void assertRefused(Instance instance, String reason) {
+    static void assertRefused(Instance instance, String reason) {
         Conditions.retry(
                 "the refusal \"" + reason + "\"",
                 () -> {
@@ -237,52 +234,7 @@ class DisasterRecoveryIT {
         assertEtcdReplaces(a);
     }
 
-    @Test
-    void continuesFromALearnerThatHasTheNewestLog() throws Exception {
-        cluster.form();
-        cluster.start(List.of(d));
-        a.stop();
-        long last = cluster.put("last");
-        d.awaitKeys();
-        cluster.lose(List.of(b, c));
-        a.spawn();
-        Conditions.retry("a call of d", a::recover, result -> result.err().contains("d has a newer log"));
-        assertRefused(a, "d has a newer log");
-
-        assertThat(d.recover(YES).out()).contains("Wrote", "--initial-snapshot");
-        List<Path> exported = files(d.data(), "Z.db");
-        assertThat(exported).hasSize(1);
-        cluster.lose(List.of(a));
-        cluster.start(cluster.seeds, "initial-snapshot=" + exported.get(0));
-        cluster.assertWhole(d);
-        cluster.assertCompacted(last + 1);
-    }
-
-    @Test
-    void rejoinsAndRecoversAnEmbeddedSeed() throws Exception {
-        c.embedded = true;
-        cluster.form();
-        Quorate store = c.store();
-        try (View view = store.view(PREFIX)) {
-            long former = c.id();
-            succeed(() -> a.ctl("member", "remove", Long.toHexString(former)));
-            Conditions.retry("a new id", c::id, id -> id != 0 && id != former);
-            cluster.assertWhole();
-            awaitKeys(view);
-
-            c.lead();
-            cluster.lose(List.of(a, b));
-            succeed(c::recover);
-            assertThat(c.recover(YES).out()).contains("Recovered");
-            confirm(() -> store.put(PREFIX + "embedded", ""));
-            cluster.keys.add("embedded");
-            cluster.start(List.of(a, b));
-            cluster.assertWhole();
-            awaitKeys(view);
-        }
-    }
-
-    private Path save(Instance instance, Path file) {
+    Path save(Instance instance, Path file) {
         succeed(() -> instance.ctl("snapshot", "save", file.toString()));
         return file;
     }
@@ -321,65 +273,5 @@ class DisasterRecoveryIT {
         cluster.start(cluster.seeds, "initial-snapshot=" + backup); // the setting has stayed
         cluster.assertWhole();
         assertEtcdReplaces(a);
-    }
-
-    @Test
-    void bootstrapsFromASnapshotOfEtcd() throws Exception {
-        cluster.seeds = List.of(d);
-        d.startEtcd();
-        cluster.enableAuth(d);
-        long last = cluster.put("from etcd");
-        Path snapshot = save(d, work.resolve("etcd.db"));
-        d.kill();
-
-        cluster.seeds = List.of(a, b, c);
-        b.embedded = true;
-        b.spawn("initial-snapshot=" + snapshot);
-        cluster.start(List.of(a, c));
-        cluster.assertWhole();
-        cluster.assertCompacted(last + 1);
-    }
-
-    @Test
-    void changesToHttpsWhileAClientWrites() throws Exception {
-        cluster.peerScheme = "http";
-        cluster.form();
-        List<Long> ids = cluster.seeds.stream().map(Instance::id).toList();
-        Set<String> confirmed = ConcurrentHashMap.newKeySet();
-        AtomicBoolean writing = new AtomicBoolean(true);
-        try (Quorate client = cluster.openApplication()) {
-            Thread writer =
-                    new Thread(() -> AutopilotProgram.write(client, "w", writing::get, confirmed::add), "writer");
-            writer.start();
-            try {
-                cluster.peerScheme = "https";
-                for (Instance seed : cluster.seeds) {
-                    String id = Long.toHexString(seed.id());
-                    succeed(() -> seed.ctl("member", "update", id, "--peer-urls=" + seed.peerUrl()));
-                    awaitMore(confirmed);
-                    seed.stop();
-                    awaitMore(confirmed);
-                    cluster.start(List.of(seed));
-                    awaitMore(confirmed);
-                }
-            } finally {
-                writing.set(false);
-                writer.join();
-            }
-            assertThat(confirm(() ->
-                            client.list(AutopilotProgram.PREFIX).map(Entry::key).toList()))
-                    .containsAll(confirmed);
-        }
-        assertThat(cluster.seeds).extracting(Instance::id).isEqualTo(ids);
-        assertThat(cluster.members())
-                .allMatch(member -> member.peerUrls().get(0).startsWith("https:"));
-        cluster.lose(List.of(c)); // only a verified peer may join
-        cluster.start(List.of(c));
-        cluster.assertWhole();
-    }
-
-    private static void awaitMore(Set<String> confirmed) {
-        int before = confirmed.size();
-        Conditions.await("further confirmed writes", () -> confirmed.size() > before + 1);
     }
 }

@@ -1,18 +1,137 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.cluster;
 
+import static dev.quorate.tests.cluster.SecuredCluster.PREFIX;
+import static dev.quorate.tests.cluster.SecuredCluster.confirm;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import dev.quorate.View;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.cluster.SecuredCluster.Instance;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The tests of its base class with {@code quorated}. It takes minutes, so only {@code dev/test/disasters} runs it. */
+/**
+ * The tests of its base class with {@code quorated}, further disasters, and changes of a running cluster. It takes
+ * minutes, so only {@code dev/test/disasters} runs it.
+ */
 @Timeout(1200)
 class DisastersOfProcesses extends DisasterRecoveryIT {
     @Override
     boolean isEmbedded() {
         return false;
+    }
+
+    @Test
+    void continuesFromALearnerThatHasTheNewestLog() throws Exception {
+        cluster.form();
+        cluster.start(List.of(d));
+        a.stop();
+        long last = cluster.put("last");
+        d.awaitKeys();
+        cluster.lose(List.of(b, c));
+        a.spawn();
+        Conditions.retry("a call of d", a::recover, result -> result.err().contains("d has a newer log"));
+        assertRefused(a, "d has a newer log");
+
+        assertThat(d.recover(YES).out()).contains("Wrote", "--initial-snapshot");
+        List<Path> exported = files(d.data(), "Z.db");
+        assertThat(exported).hasSize(1);
+        cluster.lose(List.of(a));
+        cluster.start(cluster.seeds, "initial-snapshot=" + exported.get(0));
+        cluster.assertWhole(d);
+        cluster.assertCompacted(last + 1);
+    }
+
+    @Test
+    void rejoinsAndRecoversAnEmbeddedSeed() throws Exception {
+        c.embedded = true;
+        cluster.form();
+        Quorate store = c.store();
+        try (View view = store.view(PREFIX)) {
+            long former = c.id();
+            succeed(() -> a.ctl("member", "remove", Long.toHexString(former)));
+            Conditions.retry("a new id", c::id, id -> id != 0 && id != former);
+            cluster.assertWhole();
+            awaitKeys(view);
+
+            c.lead();
+            cluster.lose(List.of(a, b));
+            succeed(c::recover);
+            assertThat(c.recover(YES).out()).contains("Recovered");
+            confirm(() -> store.put(PREFIX + "embedded", ""));
+            cluster.keys.add("embedded");
+            cluster.start(List.of(a, b));
+            cluster.assertWhole();
+            awaitKeys(view);
+        }
+    }
+
+    @Test
+    void bootstrapsFromASnapshotOfEtcd() throws Exception {
+        cluster.seeds = List.of(d);
+        d.startEtcd();
+        cluster.enableAuth(d);
+        long last = cluster.put("from etcd");
+        Path snapshot = save(d, work.resolve("etcd.db"));
+        d.kill();
+
+        cluster.seeds = List.of(a, b, c);
+        b.embedded = true;
+        b.spawn("initial-snapshot=" + snapshot);
+        cluster.start(List.of(a, c));
+        cluster.assertWhole();
+        cluster.assertCompacted(last + 1);
+    }
+
+    @Test
+    void changesToHttpsWhileAClientWrites() throws Exception {
+        cluster.peerScheme = "http";
+        cluster.form();
+        List<Long> ids = cluster.seeds.stream().map(Instance::id).toList();
+        Set<String> confirmed = ConcurrentHashMap.newKeySet();
+        AtomicBoolean writing = new AtomicBoolean(true);
+        try (Quorate client = cluster.openApplication()) {
+            Thread writer =
+                    new Thread(() -> AutopilotProgram.write(client, "w", writing::get, confirmed::add), "writer");
+            writer.start();
+            try {
+                cluster.peerScheme = "https";
+                for (Instance seed : cluster.seeds) {
+                    String id = Long.toHexString(seed.id());
+                    succeed(() -> seed.ctl("member", "update", id, "--peer-urls=" + seed.peerUrl()));
+                    awaitMore(confirmed);
+                    seed.stop();
+                    awaitMore(confirmed);
+                    cluster.start(List.of(seed));
+                    awaitMore(confirmed);
+                }
+            } finally {
+                writing.set(false);
+                writer.join();
+            }
+            assertThat(confirm(() ->
+                            client.list(AutopilotProgram.PREFIX).map(Entry::key).toList()))
+                    .containsAll(confirmed);
+        }
+        assertThat(cluster.seeds).extracting(Instance::id).isEqualTo(ids);
+        assertThat(cluster.members())
+                .allMatch(member -> member.peerUrls().get(0).startsWith("https:"));
+        cluster.lose(List.of(c)); // only a verified peer may join
+        cluster.start(List.of(c));
+        cluster.assertWhole();
+    }
+
+    private static void awaitMore(Set<String> confirmed) {
+        int before = confirmed.size();
+        Conditions.await("further confirmed writes", () -> confirmed.size() > before + 1);
     }
 
     @Test

@@ -40,7 +40,6 @@ class KilledRepairs extends InterruptedRepairTest {
     void interrupt(String name, String end, Interruptions.Step check, String... changes) throws IOException {
         Path data = work.resolve(name);
         FileTree first = FileTree.read(data);
-        Set<Set<String>> states = new HashSet<>();
         int kills = 0;
         for (boolean ended = false; !ended; ) {
             first.write(data);
@@ -50,16 +49,13 @@ class KilledRepairs extends InterruptedRepairTest {
             settings(name, changes).forEach((flag, value) -> command.flags("--" + flag + "=" + value));
             ended = killAtStep(command, data, ++kills, end);
             Set<String> left = filesOf(data);
-            states.add(left);
             try {
                 check.run(data);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("killed at step " + kills + ", with the files " + left, e);
             }
         }
-        System.out.printf(
-                "%s of %s on %s: %d kills, %d different sets of files%n",
-                end, name, common.get("storage"), kills, states.size());
+        System.out.printf("%d kills on %s before \"%s\"%n", kills, common.get("storage"), end);
     }
 
     /** Returns whether the process had completed its repair. The steps begin with its first change of a file. */

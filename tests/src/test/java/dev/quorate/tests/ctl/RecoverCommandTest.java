@@ -3,10 +3,10 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.datadir.FileTree;
 import dev.quorate.tests.datadir.ObservedFiles;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code quoratectl recover} says if no instance responds. */
 @Tag("slow")
 class RecoverCommandTest {
-    private final String peerUrl = ServerCommand.url(FreePort.next());
+    private final String peerUrl = ServerCommand.url(Ports.next());
 
     @TempDir
     Path data;
