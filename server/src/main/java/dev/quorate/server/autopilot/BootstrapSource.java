@@ -25,7 +25,8 @@ record BootstrapSource(String holder, @Nullable KnownSnapshot snapshot, String o
                 .toList();
         Place best = all.stream()
                 .filter(place -> place.file.isRestorable())
-                .max(Comparator.comparingLong(place -> place.file.revision()))
+                .max(Comparator.<Place>comparingLong(place -> place.file.revision())
+                        .thenComparingInt(place -> place.file.memberIds().size()))
                 .orElse(null);
         if (seeds.values().stream()
                 .anyMatch(seed -> !seed.obstacle().isEmpty() && seed.snapshots().isEmpty())) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class ForcedRecovery {
+    static final String NO_DATA = "this instance has no data, or has not received the whole log of its cluster";
+    static final String ELSEWHERE = ". Recover another instance, or use --initial-snapshot";
+
     final SurvivorLog log;
     private final @Nullable Request request; // null for the setting
     private final boolean exports;
@@ -73,11 +76,9 @@ final class ForcedRecovery {
         String reason = switch (repair.step()) {
             case CORRUPT -> "the data of this instance is corrupt";
             case EXPORTED -> "this instance " + repair.file().describe() + " already";
-            default -> "this instance has no data, or has not received the whole log of its cluster";
+            default -> NO_DATA;
         };
-        self.store()
-                .requests()
-                .respond(request, State.REFUSED, reason + ". Recover another instance, or use --initial-snapshot");
+        self.store().requests().respond(request, State.REFUSED, reason + ELSEWHERE);
         return null;
     }
 

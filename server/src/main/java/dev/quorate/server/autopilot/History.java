@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.server.node.SurvivorLog;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +48,14 @@ public record History(
      *
      * @param clusterId of the history that it has left
      * @param commitIndex the entries up to here were known to be committed
+     * @param lastRevision at the commit index, if the revision was raised afterwards; otherwise 0
+     * @param nextRevision to which it was raised at least; otherwise 0
      */
-    record Fork(long clusterId, long commitIndex, Position end) {
+    record Fork(long clusterId, long commitIndex, Position end, long lastRevision, long nextRevision) {
+        Fork(long clusterId, long commitIndex, Position end) {
+            this(clusterId, commitIndex, end, 0, 0);
+        }
+
         /**
          * Returns whether each entry of a log that can have been acknowledged was kept. Beyond the commit index, only
          * an equal term proves that two logs match.
@@ -64,11 +71,13 @@ public record History(
                     .varint(2, commitIndex)
                     .varint(3, end.term)
                     .varint(4, end.index)
+                    .varint(5, lastRevision)
+                    .varint(6, nextRevision)
                     .toBytes();
         }
 
         static Fork decode(Bytes bytes) {
-            long[] fields = new long[5];
+            long[] fields = new long[7];
             for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
                 if (in.field() < fields.length) {
                     fields[in.field()] = in.varint();
@@ -76,7 +85,7 @@ public record History(
                     in.skip();
                 }
             }
-            return new Fork(fields[1], fields[2], new Position(fields[3], fields[4]));
+            return new Fork(fields[1], fields[2], new Position(fields[3], fields[4]), fields[5], fields[6]);
         }
     }
 
@@ -97,6 +106,21 @@ public record History(
         Fork fork = new Fork(log.clusterId(), log.commitIndex(), Position.of(log, index));
         return new History(
                 nextClusterId, Stream.concat(forks.stream(), Stream.of(fork)).toList(), null, 0);
+    }
+
+    /** Notes in the last fork which revisions are skipped, unless an earlier attempt has. */
+    History skipping(long lastRevision, long nextRevision) {
+        List<Fork> all = new ArrayList<>(forks);
+        Fork last = forks.isEmpty() ? null : forks.get(forks.size() - 1);
+        if (last != null && last.nextRevision == 0) {
+            all.set(all.size() - 1, new Fork(last.clusterId, last.commitIndex, last.end, lastRevision, nextRevision));
+        }
+        return new History(clusterId, List.copyOf(all), end, formerId);
+    }
+
+    /** Returns whether a recovery has skipped a revision, so that data of that revision has lost writes. */
+    public boolean hasSkipped(long revision) {
+        return forks.stream().anyMatch(fork -> fork.lastRevision < revision && revision < fork.nextRevision);
     }
 
     /** Returns the fork at which this history has left an older one; empty if it does not descend from that. */

@@ -327,8 +327,8 @@ public final class JoinProtocol {
 
     private void join(Instance member) {
         setAside();
-        self.enter(Stage.MEMBER, member.history().endingAt(null), member.members(), false, Repair.NONE);
         self.agree(); // the leader has acted
+        self.enter(Stage.MEMBER, member.history().endingAt(null), member.members(), false, Repair.NONE);
     }
 
     private void setAside() {

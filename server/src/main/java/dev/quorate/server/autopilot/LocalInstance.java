@@ -230,6 +230,10 @@ public final class LocalInstance {
         forcing = false;
     }
 
+    synchronized void skipRevisions(long last, long next) {
+        update(now().with(now().history().skipping(last, next)));
+    }
+
     /** Ends a repair with a log that begins at the store. */
     synchronized void restartLog(SurvivorLog log) {
         Instance next = now().with(Repair.NONE);
@@ -265,8 +269,8 @@ public final class LocalInstance {
             Instance old = Instance.tryDecode(aside.getValue());
             if (old != null && old.repair().step() == Step.CORRUPT) {
                 return new AutopilotException(
-                        "the data of this member is corrupt a second time. Check the disk, and delete " + aside.getKey()
-                                + " to let the next startup replace the member. Cause: " + FailureText.of(cause));
+                        "the data of this member is corrupt a second time. Check the disk, and move " + aside.getKey()
+                                + " away to let the next startup replace the member. Cause: " + FailureText.of(cause));
             }
         }
         forcing = false;

@@ -92,6 +92,7 @@ record LogComparison(Instance own, Position end, boolean requested, boolean expo
         return (exports
                         ? "This instance cannot vote, so a recovery writes its data to a snapshot for --initial-snapshot."
                         : "A recovery continues the cluster from this instance alone.")
-                + " Writes after index " + end.index() + " are lost, if an instance that is gone or stopped had any.";
+                + " Writes after index " + end.index()
+                + " are lost, if an instance that is gone, stopped or corrupt had any.";
     }
 }

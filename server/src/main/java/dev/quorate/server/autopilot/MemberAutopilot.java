@@ -213,7 +213,9 @@ public final class MemberAutopilot {
         LogComparison logs = new LogComparison(now.instance(), end, true, !self.isSeed(), seeds.reports(survey));
         Optional<String> objection = now.status().hasLeader()
                 ? Optional.of("this instance has a leader")
-                : logs.objection().or(survey::mayHideQuorum);
+                : end.index() == 0
+                        ? Optional.of(ForcedRecovery.NO_DATA + ForcedRecovery.ELSEWHERE)
+                        : logs.objection().or(survey::mayHideQuorum);
         if (request == Request.RECOVER && objection.isEmpty()) {
             self.store().requests().respond(request, State.ACCEPTED, "restarting the member");
             faults.fail(new RestartException("quoratectl recover has asked for a recovery"));
@@ -227,12 +229,19 @@ public final class MemberAutopilot {
     private void deleteOldData() {
         self.store().readAside().forEach((place, record) -> {
             Instance old = Instance.tryDecode(record);
-            if (old != null && old.repair().step() == Repair.Step.CORRUPT) {
+            boolean corrupt = old != null && old.repair().step() == Repair.Step.CORRUPT;
+            boolean copied = old != null && hasAllWritesOf(old.history());
+            if (old != null && corrupt) { // the end of its log is not known, so any recovery may have lost its writes
                 keepsOldData = true;
+                boolean spare =
+                        copied && self.now().history().forkFrom(old.history()).isEmpty();
                 seeds.problems.report(
-                        place + " is kept, since it is corrupt",
-                        "check the disk, and then delete that directory. Until then, a second corruption stops this member");
-            } else if (old != null && hasAllWritesOf(old.history())) {
+                        place + " is kept, since it "
+                                + (spare ? "is corrupt" : "may have writes that this cluster lacks, and is corrupt"),
+                        "check the disk, and then "
+                                + (spare ? "delete that directory" : "move that directory to a safe place")
+                                + ". Until then, a second corruption stops this member");
+            } else if (copied) {
                 self.store().deleteAside(place);
                 actions.report(Actions.Kind.DELETE_OLD_DATA, own.self().name(), "the new member has caught up");
             } else {

@@ -5,12 +5,14 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.StoredLog;
@@ -83,7 +85,13 @@ public final class RepairSteps {
 
     private void bump() {
         self.restartLog(self.store().withStore((engine, log) -> {
-            SurvivorLog whole = applyAll(engine, log);
+            SurvivorLog whole = Objects.requireNonNull(log);
+            List<History.Fork> forks = self.now().history().forks();
+            long certain = Math.max(whole.applied(), forks.get(forks.size() - 1).commitIndex());
+            apply(engine, whole, whole.applied(), certain);
+            self.skipRevisions(revisionOf(engine), nextRevision(engine)); // the later entries may replace other writes
+            apply(engine, whole, certain, whole.lastIndex());
+            respond(State.WORKING, "raising the revision"); // the request is gone before the record forgets it
             return startHistory(
                     engine,
                     whole.lastIndex(),
@@ -99,7 +107,8 @@ public final class RepairSteps {
     private void export() {
         String name = InitialSnapshots.backupName(seeds.clock.wallMillis());
         Path path = self.store().withStore((engine, log) -> {
-            applyAll(engine, log);
+            SurvivorLog whole = Objects.requireNonNull(log);
+            apply(engine, whole, whole.applied(), whole.lastIndex());
             respond(State.WORKING, "writing the snapshot");
             try (StorageSnapshot rows = engine.snapshot()) {
                 return self.store()
@@ -123,7 +132,7 @@ public final class RepairSteps {
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if each member had an entry
         self.restartLog(self.store().withStore((engine, log) -> {
-            try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(known.path()))) {
+            try (SnapshotFile file = openChosen(known.path())) {
                 StoreReplacement.install(
                         engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
@@ -141,6 +150,16 @@ public final class RepairSteps {
                 Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
     }
 
+    private SnapshotFile openChosen(String path) {
+        try {
+            return VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(path));
+        } catch (SnapshotException e) {
+            throw new AutopilotException(
+                    "the seeds have chosen the snapshot " + path + ": put it back. To choose again, stop all"
+                            + " seeds and move their data dirs away. Cause: " + FailureText.of(e));
+        }
+    }
+
     private void logProgress(long bytes, SnapshotFile file) {
         if (seeds.millis() - loggedMillis >= PROGRESS_MILLIS) {
             loggedMillis = seeds.millis();
@@ -151,10 +170,12 @@ public final class RepairSteps {
         }
     }
 
-    private SurvivorLog applyAll(StorageEngine engine, @Nullable SurvivorLog stored) {
-        SurvivorLog log = Objects.requireNonNull(stored);
-        List<Entry> entries = log.entries(log.applied(), log.lastIndex());
-        respond(State.WORKING, "applying " + entries.size() + " entries of the log");
+    private void apply(StorageEngine engine, SurvivorLog log, long afterIndex, long lastIndex) {
+        List<Entry> entries = log.entries(afterIndex, lastIndex);
+        if (entries.isEmpty()) {
+            return;
+        }
+        respond(State.WORKING, "applying the log up to index " + lastIndex);
         Executor never = task -> {}; // a compaction goes on when the member runs
         Environment environment = new Environment(
                 seeds.clock,
@@ -169,7 +190,6 @@ public final class RepairSteps {
                 },
                 MemoryBudget.ofJvm());
         LogReplay.apply(engine, entries, self.config(), environment);
-        return log;
     }
 
     /**
@@ -179,7 +199,12 @@ public final class RepairSteps {
     private SurvivorLog startHistory(StorageEngine engine, long index, long term, HardState state) {
         Membership rows = Membership.restore(engine);
         ConfState members = ConfState.of(idsOf(rows, false), idsOf(rows, true));
-        Bytes revision = RevisionKeys.of(nextRevision(engine), 0);
+        long next = nextRevision(engine);
+        LOG.atInfo()
+                .addKeyValue("from", revisionOf(engine))
+                .addKeyValue("to", next)
+                .log("raising the revision");
+        Bytes revision = RevisionKeys.of(next, 0);
         engine.writeStamp(Bytes.EMPTY); // no saved index describes the new rows
         engine.write(
                 new WriteBatch()
@@ -208,18 +233,21 @@ public final class RepairSteps {
      * seen, also of an earlier restore of the same snapshot. It stays below 2^53 until the year 2255.
      */
     private long nextRevision(StorageEngine engine) {
-        Bytes compacted = engine.get(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION);
-        long current = compacted == null ? 1 : RevisionKeys.main(compacted);
-        try (Cursor last = engine.scan(Buckets.KEY, Bytes.EMPTY, null, true)) {
-            current = last.next() ? Math.max(current, RevisionKeys.main(last.key())) : current;
-        }
+        long current = revisionOf(engine);
         long next = TimeUnit.MILLISECONDS.toMicros(seeds.clock.wallMillis());
         if (next <= current) {
             next = current + BUMP_WITHOUT_CLOCK;
             LOG.warn(
                     "the clock is behind the revision, so a second restore of this data may repeat revisions: set the clock");
         }
-        LOG.atInfo().addKeyValue("from", current).addKeyValue("to", next).log("raising the revision");
         return next;
+    }
+
+    private static long revisionOf(StorageEngine engine) {
+        Bytes compacted = engine.get(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION);
+        long revision = compacted == null ? 1 : RevisionKeys.main(compacted);
+        try (Cursor last = engine.scan(Buckets.KEY, Bytes.EMPTY, null, true)) {
+            return last.next() ? Math.max(revision, RevisionKeys.main(last.key())) : revision;
+        }
     }
 }

@@ -221,6 +221,10 @@ public final class SeedCalls {
         } else if (survey.isComplete() && hasOnlyRemovedSeeds(survey)) {
             remedy = ". No seed is a member any more, but a removed one has data. Give a seed its directory back, or "
                     + RECOVER;
+        } else if (survey.isComplete() && lacksMajority(survey) && haveEmptyLogs(survey)) {
+            remedy =
+                    ". No seed has received any data, and a majority of the seeds has no data. Give a seed its directory back,"
+                            + " or stop all seeds, move their data dirs away, and start them again";
         } else if (survey.isComplete() && lacksMajority(survey)) {
             remedy = ". A majority of the seeds has no data. Give them their directories back, or " + RECOVER;
         }
@@ -232,6 +236,12 @@ public final class SeedCalls {
         List<Stage> stages =
                 Stream.concat(own, survey.instances()).map(Instance::stage).toList();
         return stages.contains(Stage.REJOINING) && !stages.contains(Stage.MEMBER);
+    }
+
+    private boolean haveEmptyLogs(SeedResponses survey) {
+        return Stream.concat(survey.instances(), Stream.of(state.get().instance()))
+                .allMatch(one -> !one.hasData()
+                        || History.Position.START.equals(one.history().end()));
     }
 
     private boolean lacksMajority(SeedResponses survey) {

@@ -22,6 +22,9 @@ public interface BackedUpCluster {
      */
     long clusterId();
 
+    /** Returns whether a recovery has skipped a revision. A backup of that revision may be the last copy of a write. */
+    boolean hasSkipped(long revision);
+
     /** Returns whether this member is the leader. Cheap. */
     boolean isLeader();
 

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -54,9 +56,10 @@ final class BackupRetention {
      * Deletes the backups of this cluster beyond a number, unless they are more valuable than the new one.
      *
      * @param fresh the backup that was just written; it is one of those to keep
+     * @param lost tests whether a backup of a revision has writes that a recovery has lost
      * @return whether the directory also has backups of another cluster
      */
-    boolean retain(Path fresh, int count, long nowMillis) throws IOException {
+    boolean retain(Path fresh, int count, long nowMillis, LongPredicate lost) throws IOException {
         Set<Long> cluster;
         BackupContent content;
         try (SnapshotFile file = format.openUnverified(fresh)) {
@@ -79,7 +82,7 @@ final class BackupRetention {
             } else if (BackupName.isFuture(millisOf(file), nowMillis)) {
                 future.add(file);
             } else if (++own > count) {
-                if (isSuperseded(file, content)) {
+                if (isSuperseded(file, old -> content.supersedes(old) && !lost.test(old.revision()))) {
                     Files.deleteIfExists(file);
                 } else {
                     valuable.add(file);
@@ -89,7 +92,9 @@ final class BackupRetention {
         kept.keySet().retainAll(valuable);
         warn(foreign, "ignoring backups that belong to another cluster or cannot be read");
         warn(future, "ignoring backups with a time in the future; check the clocks");
-        warn(valuable, "keeping old backups: the new one has a lower revision or the alarm CORRUPT");
+        warn(
+                valuable,
+                "keeping old backups: the new one has a lower revision or the alarm CORRUPT, or a recovery has lost writes of these");
         return shared;
     }
 
@@ -127,15 +132,15 @@ final class BackupRetention {
         }
     }
 
-    private boolean isSuperseded(Path backup, BackupContent fresh) {
+    private boolean isSuperseded(Path backup, Predicate<BackupContent> test) {
         BackupContent known = kept.get(backup);
-        if (known != null && !fresh.supersedes(known)) {
+        if (known != null && !test.test(known)) {
             return false;
         }
         try (SnapshotFile file = format.openUnverified(backup)) {
             BackupContent content = BackupContent.of(file);
             kept.put(backup, content);
-            return fresh.supersedes(content);
+            return test.test(content);
         } catch (RuntimeException e) {
             LOG.atWarn()
                     .addKeyValue("path", backup)

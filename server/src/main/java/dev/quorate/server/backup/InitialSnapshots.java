@@ -65,7 +65,7 @@ public final class InitialSnapshots {
             } else if (Files.isDirectory(setting)) {
                 addBackups(setting, Kind.BACKUP, found);
                 if (found.isEmpty()) {
-                    addAnyDatabase(found);
+                    addAnyFile(found);
                 }
             } else {
                 read(setting, Kind.NAMED, true).ifPresent(found::add);
@@ -102,10 +102,10 @@ public final class InitialSnapshots {
     }
 
     /** The operator may have meant a file that is no backup of these seeds, so the cluster must not start empty. */
-    private void addAnyDatabase(List<KnownSnapshot> found) throws IOException {
+    private void addAnyFile(List<KnownSnapshot> found) throws IOException {
         try (Stream<Path> files = Files.list(setting)) {
-            files.map(Path::toString)
-                    .filter(name -> name.endsWith("db"))
+            files.filter(file -> !String.valueOf(file.getFileName()).matches("\\..*|lost\\+found"))
+                    .map(Path::toString)
                     .sorted()
                     .limit(1)
                     .forEach(name -> found.add(new KnownSnapshot(name, Kind.PROTECTED, 0, Set.of())));

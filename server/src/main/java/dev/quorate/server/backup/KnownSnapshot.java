@@ -5,7 +5,6 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.snapshot.SnapshotFile;
-import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
@@ -13,7 +12,8 @@ import org.apiguardian.api.API;
 /**
  * A snapshot file on the disk of one instance, as the other instances learn of it. Immutable.
  *
- * @param memberIds the current and the removed members. Two snapshots of one cluster have some of them in common
+ * @param revision 0 for a file that only must not be lost to an empty cluster
+ * @param memberIds the current and the removed members. A snapshot has all those of the earlier ones of its history
  */
 @API(status = API.Status.INTERNAL)
 public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> memberIds) {
@@ -38,10 +38,12 @@ public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> mem
         return kind == Kind.NAMED || kind == Kind.BACKUP;
     }
 
-    /** Returns whether this file is of the same cluster as another one, and at least as new. */
+    /**
+     * Returns whether this file continues the history of another one. The two sides of a split brain admit different
+     * members.
+     */
     public boolean supersedes(KnownSnapshot other) {
-        return revision >= other.revision
-                && (other.memberIds.isEmpty() || !Collections.disjoint(memberIds, other.memberIds));
+        return other.revision == 0 || (revision >= other.revision && memberIds.containsAll(other.memberIds));
     }
 
     /** Returns a phrase that begins with a verb. */
@@ -49,7 +51,7 @@ public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> mem
         if (kind == Kind.MISSING) {
             return "does not find its initial-snapshot " + path;
         }
-        return "has the snapshot " + path
+        return "has the " + (revision == 0 ? "file " : "snapshot ") + path
                 + (revision == 0
                         ? ", which has other peer URLs, no name of a backup, or the alarm CORRUPT"
                         : " of revision " + revision);

@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.BlockingJoin;
+import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.autopilot.KnownData;
 import dev.quorate.server.autopilot.LocalInstance;
@@ -178,6 +179,12 @@ final class AutopilotSetup {
                 .adopt(ids.memberId(), ids.clusterId(), restored.membership().member(ids.memberId()));
         pilot = new MemberAutopilot(seeds, restored, peers, lifecycle);
         lifecycle.reportFailureTo(pilot::onFailure);
+    }
+
+    /** Returns whether a recovery has skipped a revision. Thread-safe once the member has started. */
+    boolean hasSkipped(long revision) {
+        Instance own = seeds == null ? null : seeds.self().stored();
+        return own != null && own.history().hasSkipped(revision);
     }
 
     /** Returns the initial members, if the autopilot has bootstrapped the cluster with this member. */

@@ -14,6 +14,7 @@ import dev.quorate.server.runtime.Environment;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the scheduled backups with the member that they read. */
@@ -22,6 +23,7 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
     private final BackupSchedule schedule;
     private volatile @Nullable RaftNode node;
     private volatile @Nullable Services services;
+    private volatile LongPredicate skipped = revision -> false;
 
     private MemberBackups(
             MemberConfig config,
@@ -62,7 +64,8 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
     }
 
     /** Starts the schedule. */
-    void start(Member member, RaftNode raft, Environment environment) {
+    void start(Member member, RaftNode raft, Environment environment, LongPredicate skippedRevisions) {
+        skipped = skippedRevisions;
         services = member.services();
         node = raft;
         environment
@@ -87,6 +90,11 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
     @Override
     public long clusterId() {
         return services().cluster().memberList(false).join().header().clusterId();
+    }
+
+    @Override
+    public boolean hasSkipped(long revision) {
+        return skipped.test(revision);
     }
 
     @Override

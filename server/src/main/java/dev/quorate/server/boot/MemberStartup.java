@@ -207,7 +207,7 @@ final class MemberStartup {
                 autopilot.founders().isEmpty() ? start.membersBeforeFirstElection() : Set.of(); // a random id is new
         RaftNode node = join(stored, start, asked, assembly, ports, threads, actions);
         if (backups != null) {
-            backups.start(restored, node, ports.environment());
+            backups.start(restored, node, ports.environment(), autopilot::hasSkipped);
             parts.own(backups);
         }
         steps.completed("start Raft");

@@ -220,6 +220,11 @@ class BackupRetentionModelTest {
         }
 
         @Override
+        public boolean hasSkipped(long revision) {
+            return false;
+        }
+
+        @Override
         public boolean isLeader() {
             return true;
         }

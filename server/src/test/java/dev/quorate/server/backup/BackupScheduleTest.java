@@ -43,6 +43,7 @@ class BackupScheduleTest {
     Path work;
 
     private Instant now = Instant.parse("2026-05-01T06:00:00Z");
+    private boolean recovered;
     private boolean leader;
     private Runnable duringWrite = () -> {};
     private String content = "good";
@@ -60,6 +61,11 @@ class BackupScheduleTest {
         @Override
         public long clusterId() {
             return 9;
+        }
+
+        @Override
+        public boolean hasSkipped(long revision) {
+            return recovered;
         }
 
         @Override
@@ -248,6 +254,16 @@ class BackupScheduleTest {
         }
         assertThat(count("success")).isEqualTo(4);
         assertThat(files()).hasSize(2).allMatch(name -> name.startsWith("backup-2026-05-02T0"));
+    }
+
+    @Test
+    void keepsBackupsWithWritesThatARecoveryHasLost() {
+        leader = true;
+        recovered = true;
+        for (int i = 0; i < 4; i++) {
+            pass(INTERVAL);
+        }
+        assertThat(files()).hasSize(4);
     }
 
     @Test

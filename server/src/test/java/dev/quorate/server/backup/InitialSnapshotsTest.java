@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The seeds have the peer URL of member 1. Member 2 belongs to another cluster. */
 class InitialSnapshotsTest {
@@ -50,7 +52,21 @@ class InitialSnapshotsTest {
     }
 
     @Test
-    void findsNothingInAnEmptyDirectory() {
+    void choosesNeitherSideOfASplitBrain() throws IOException {
+        Path recovered = Files.writeString(
+                folder.resolve("backup-2026-05-01T06-00-00Z.db"),
+                TextSnapshots.rows(List.of(OWN), List.of(77L), 1000, false, false) + "good");
+        Path kept = Files.writeString(
+                folder.resolve("backup-2026-05-02T06-00-00Z.db"),
+                TextSnapshots.rows(List.of(OWN), List.of(78L), 9, false, false) + "good");
+        assertThat(find(folder))
+                .containsExactlyInAnyOrder(
+                        known(recovered, Kind.BACKUP, 1000, OWN, 77L), known(kept, Kind.BACKUP, 9, OWN, 78L));
+    }
+
+    @Test
+    void findsNothingInAnEmptyDirectory() throws IOException {
+        Files.createDirectory(folder.resolve("lost+found"));
         assertThat(find(folder)).isEmpty();
     }
 
@@ -80,9 +96,10 @@ class InitialSnapshotsTest {
         assertThat(find(folder)).containsExactly(known(own, Kind.BACKUP, 5, OWN));
     }
 
-    @Test
-    void protectsASnapshotWithAnotherName() throws IOException {
-        Path renamed = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot.db", "etcd-snapshot-1", "backup-2026-05-01T06-00-00Z.db.gz"})
+    void protectsASnapshotWithAnotherName(String name) throws IOException {
+        Path renamed = Files.move(backup(1, 5), folder.resolve(name));
         assertThat(find(folder)).containsExactly(known(renamed, Kind.PROTECTED, 0));
     }
 

@@ -131,7 +131,7 @@ final class AutopilotOperator {
                 (Object[]) anyOf);
     }
 
-    private void discardAll() {
+    void discardAll() {
         deleteBackups();
         for (Pod pod : pods) {
             if (pod.directory.clusterId() != 0 || pod.directory.export != null) {

@@ -156,9 +156,10 @@ final class AutopilotRules implements Rules {
     }
 
     /** Called when a recovery or a restore has raised the revision, and begins a log at its store. */
-    void restartsLog(InstanceProcess process, Data old, Data next) {
+    void restartsLog(InstanceProcess process, Data old, Data next, Instance record) {
         ClusterHistory cluster = cluster(next.clusterId());
         old.log().entries().forEach(entry -> applies(process, cluster, entry));
+        recovery.skips(cluster, record);
         cluster.revision =
                 clusters.values().stream().mapToLong(any -> any.revision).max().orElseThrow();
         logs.put(next.memberId(), next);

@@ -270,6 +270,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                     .asides
                     .values()
                     .removeIf(aside -> pod.directory.isCorrupt(aside.data())); // as its message advises
+        } else if (cause instanceof AutopilotException
+                && quiet
+                && FailureText.of(cause).contains("put it back")) {
+            operator.discardAll(); // it has deleted the backups while the seeds chose one
         } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("member update")) {
             rules.require(
                     !process.hasWritten && pod.url.startsWith("https"), "a wrong URL is refused before any write", pod);

@@ -489,7 +489,7 @@ final class InstanceProcess extends SimulatedProcess {
                 disk.put(log.state(), rules);
                 Data data = new Data(next.id(), next.clusterId(), disk, before.store(), before.snapshots());
                 if (before.clusterId() == next.clusterId()) {
-                    rules.restartsLog(InstanceProcess.this, before, data);
+                    rules.restartsLog(InstanceProcess.this, before, data, next);
                 } else {
                     rules.recovery.forces(InstanceProcess.this, before, data, old.applied());
                 }

@@ -108,6 +108,15 @@ final class RecoveryRules {
         }
     }
 
+    /** Backup retention keeps a backup if the record says that its revision was skipped. */
+    void skips(ClusterHistory recovered, Instance record) {
+        for (Write write : recovered.parent == null ? List.<Write>of() : recovered.parent.confirmed) {
+            Entry entry = recovered.applied.get(write.entry().index());
+            boolean kept = entry != null && entry.data().equals(write.entry().data());
+            rules.require(kept || record.history().hasSkipped(write.revision()), LAST_COPY, "in a backup", write);
+        }
+    }
+
     // ---------------------------------------------------------------- rule 9
 
     /**
