@@ -8,7 +8,7 @@ import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -136,8 +136,8 @@ final class AutopilotCluster implements AutoCloseable {
     /** A name with its URLs and its data directory. Each start has a log of its own. */
     final class Instance {
         final String name;
-        private final String peerUrl = ServerCommand.url(FreePort.next());
-        private final int port = FreePort.next();
+        private final String peerUrl = ServerCommand.url(Ports.next());
+        private final int port = Ports.next();
         private @Nullable ServerProcess process;
 
         private Instance(String name) {

@@ -10,9 +10,9 @@ import ch.qos.logback.core.AppenderBase;
 import dev.quorate.QuorateException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -81,7 +81,7 @@ abstract class AutopilotInstances {
     }
 
     String url(String name) {
-        return scheme + "://127.0.0.1:" + ports.computeIfAbsent(name, any -> FreePort.next());
+        return scheme + "://127.0.0.1:" + ports.computeIfAbsent(name, any -> Ports.next());
     }
 
     String initialCluster() {
