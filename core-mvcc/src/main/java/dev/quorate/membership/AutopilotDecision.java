@@ -63,8 +63,10 @@ public record AutopilotDecision(
         return voters.stream()
                 .filter(peer -> !isSeed(peer.member))
                 .findFirst()
-                .map(peer -> "voter " + describe(peer.member) + " is not in initial-cluster: add it there on all"
-                        + " instances, or remove the member");
+                .map(peer -> "voter " + describe(peer.member)
+                        + (seeds.containsKey(peer.member.name())
+                                ? " has other peer URLs in initial-cluster: finish the change of the URLs on all instances"
+                                : " is not in initial-cluster: add it there on all instances, or remove the member"));
     }
 
     /** Returns why an applicant has to wait. */

@@ -9,6 +9,8 @@ import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -74,11 +76,11 @@ final class ForcedRecovery {
             return new ForcedRecovery(calls, request, log);
         }
         String reason = switch (repair.step()) {
-            case CORRUPT -> "the data of this instance is corrupt";
-            case EXPORTED -> "this instance " + repair.file().describe() + " already";
-            default -> NO_DATA;
+            case CORRUPT -> "the data of this instance is corrupt" + ELSEWHERE;
+            case EXPORTED -> "this instance " + repair.file().describe() + " already: use it with --initial-snapshot";
+            default -> NO_DATA + ELSEWHERE;
         };
-        self.store().requests().respond(request, State.REFUSED, reason + ELSEWHERE);
+        self.store().requests().respond(request, State.REFUSED, reason);
         return null;
     }
 
@@ -89,6 +91,16 @@ final class ForcedRecovery {
 
     private static AutopilotException refusal(String reason) {
         return new AutopilotException(SurvivorLog.REFUSED + reason);
+    }
+
+    /** Returns the URLs of the other voters that the seeds' list lacks, as during a change of that list. */
+    List<String> unlistedUrls() {
+        Map<Long, List<String>> urls = log.peerUrls();
+        return log.membersAt(log.lastIndex()).voters().stream()
+                .filter(id -> id != log.memberId())
+                .flatMap(id -> urls.getOrDefault(id, List.of()).stream())
+                .filter(url -> self.seeds().members().values().stream().noneMatch(listed -> listed.contains(url)))
+                .toList();
     }
 
     /** Returns whether this instance may become the only voter. */

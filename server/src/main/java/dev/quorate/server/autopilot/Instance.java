@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param repair what a disaster has left to do
  */
 @API(status = API.Status.INTERNAL)
+// More than seven components: one per field of the stored record
 public record Instance(
         Member self,
         Stage stage,

@@ -210,7 +210,8 @@ public final class JoinProtocol {
         if (done.isDone()) {
             return;
         }
-        seeds.survey(survey -> {
+        ForcedRecovery pending = recovery;
+        seeds.survey(pending == null ? List.of() : pending.unlistedUrls(), survey -> {
             try {
                 if (!done.isDone()) {
                     step.accept(survey);

@@ -74,6 +74,9 @@ public final class LocalInstance {
         if (instance != null && !hasOwnUrls(now().self().peerUrls())) {
             move(membersAt);
         }
+        if (config.cluster().autopilot().initialSnapshot().isPresent() && store.holdsData() && !repairs) {
+            Logs.of(LocalInstance.class).info("initial-snapshot has no effect, since this instance has data");
+        }
         if (flag && !forcing) {
             dropForce(
                     store.holdsData() && !repairs
@@ -89,7 +92,7 @@ public final class LocalInstance {
         if (stored == null) {
             throw new AutopilotException(
                     "the file \"autopilot\" in data dir " + config.storage().dataDir()
-                            + " is damaged: delete the data dir if the cluster has a leader, and this instance joins again");
+                            + " is damaged: move the data dir away if the cluster has a leader, and this instance joins again");
         }
         checkName(stored.self());
         return stored;

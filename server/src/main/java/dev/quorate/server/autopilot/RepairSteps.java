@@ -132,7 +132,7 @@ public final class RepairSteps {
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if each member had an entry
         self.restartLog(self.store().withStore((engine, log) -> {
-            try (SnapshotFile file = openChosen(known.path())) {
+            try (SnapshotFile file = openChosen(known)) {
                 StoreReplacement.install(
                         engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
@@ -150,14 +150,19 @@ public final class RepairSteps {
                 Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
     }
 
-    private SnapshotFile openChosen(String path) {
+    private SnapshotFile openChosen(KnownSnapshot known) {
+        String cause = "the file has other content now";
         try {
-            return VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(path));
+            SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(known.path()));
+            if (KnownSnapshot.of(known.path(), known.kind(), file).equals(known)) {
+                return file;
+            }
+            file.close();
         } catch (SnapshotException e) {
-            throw new AutopilotException(
-                    "the seeds have chosen the snapshot " + path + ": put it back. To choose again, stop all"
-                            + " seeds and move their data dirs away. Cause: " + FailureText.of(e));
+            cause = FailureText.of(e);
         }
+        throw new AutopilotException("the seeds have chosen the snapshot " + known.path()
+                + ": put it back. To choose again, stop all" + " seeds and move their data dirs away. Cause: " + cause);
     }
 
     private void logProgress(long bytes, SnapshotFile file) {

@@ -94,6 +94,11 @@ public final class SeedCalls {
 
     /** Asks all other seeds at once, and passes the result to a task on the timer. This is also the request to join. */
     void survey(Consumer<SeedResponses> then) {
+        survey(List.of(), then);
+    }
+
+    /** Also asks further URLs. An answer from there counts like a call, and a refusal like that of a seed. */
+    void survey(List<String> further, Consumer<SeedResponses> then) {
         Bytes request = state.get()
                 .asRequest(self.seeds().toString(), self.config().cluster().token())
                 .encode();
@@ -107,6 +112,12 @@ public final class SeedCalls {
                         .toCompletableFuture());
             }
         });
+        for (String url : further) {
+            calls.add(ask(List.of(url), request)
+                    .thenAccept(answer -> remember(Report.decode(answer)))
+                    .whenComplete((none, failure) -> add(survey, url, null, failure))
+                    .toCompletableFuture());
+        }
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> timer.execute(() -> {
                     List<Report> reports = Stream.concat(survey.answers().values().stream(), Stream.of(state.get()))
@@ -227,6 +238,10 @@ public final class SeedCalls {
                             + " or stop all seeds, move their data dirs away, and start them again";
         } else if (survey.isComplete() && lacksMajority(survey)) {
             remedy = ". A majority of the seeds has no data. Give them their directories back, or " + RECOVER;
+        } else if (survey.isComplete()
+                && survey.answers().isEmpty()
+                && self.now().hasData()) {
+            remedy = "this is the only seed. Start the other voters; if they are lost for good, " + RECOVER;
         }
         waitFor(goal + ": " + survey.describe() + remedy);
     }

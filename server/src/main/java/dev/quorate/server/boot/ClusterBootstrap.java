@@ -56,8 +56,8 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      */
     static ClusterBootstrap of(MemberConfig config, @Nullable Instance stored) {
         if (stored == null || stored.members().isEmpty()) {
-            throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: delete the"
-                    + " data dir if the cluster has a leader, and this instance joins again");
+            throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: move the"
+                    + " data dir away if the cluster has a leader, and this instance joins again");
         }
         return new ClusterBootstrap(
                 new Identity(stored.id(), stored.clusterId()),

@@ -123,7 +123,10 @@ public final class RecoverRequest {
             heardMillis = wallMillis.getAsLong();
         }
         if (response.state().isFinal()) {
-            files.deleteResponse();
+            if (request == Request.CHECK
+                    || response.state() == State.REFUSED) { // a second command may wait for a success
+                files.deleteResponse();
+            }
             if (response.state() == State.REFUSED) {
                 throw new IllegalArgumentException(
                         "the recovery is refused, and the data is unchanged: " + lines.get(end));

@@ -6,6 +6,7 @@ import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.util.Comparator;
 import java.util.List;
@@ -156,6 +157,9 @@ final class AutopilotChanges {
                 pause(1);
             }
             restart(pod);
+            if (pod.seed && seedCount() > 2 && world.dice(4) == 0) {
+                pod.directory.submit(Request.RECOVER); // no other seed is at its new URL yet
+            }
             awaitReady(pod);
         }
         world.awaitUnderLoad("a cluster is whole after a change of its peer URLs", world::isWhole);
