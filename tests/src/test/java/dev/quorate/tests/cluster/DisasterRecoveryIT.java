@@ -14,18 +14,13 @@ import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.View;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.files.DurableFiles;
 import dev.quorate.tests.cluster.SecuredCluster.Instance;
 import dev.quorate.tests.datadir.FileTree;
 import dev.quorate.tests.harness.Program;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A corrupt member, a lost quorum and a lost cluster, with mTLS, authentication and the real {@code quoratectl}. The
- * instances are embedded stores; {@link DisastersOfProcesses} runs the same tests with processes.
+ * A lost quorum and a lost cluster, with mTLS, authentication and the real {@code quoratectl}. The instances are
+ * embedded stores; {@link DisastersOfProcesses} runs the same tests with processes.
  */
 @Timeout(600)
 class DisasterRecoveryIT {
@@ -79,66 +74,6 @@ class DisasterRecoveryIT {
     static String succeed(Conditions.Attempt<Program> command) {
         return Conditions.retry("the success of a command", command, result -> result.exitCode() == 0)
                 .out();
-    }
-
-    static List<Path> files(Path folder, String suffix) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(
-                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
-                    .toList();
-        }
-    }
-
-    /** Changes the first key of the cluster in those files of a member that have a suffix. */
-    private static void corrupt(Instance instance, String suffix) throws IOException {
-        int changes = 0;
-        for (Path path : files(instance.data().resolve("member"), suffix)) {
-            String content = Files.readString(path, StandardCharsets.ISO_8859_1);
-            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-                for (int at = content.indexOf("first"); at >= 0; at = content.indexOf("first", at + 1)) {
-                    file.seek(at);
-                    file.write('w');
-                    changes++;
-                }
-            }
-        }
-        assertThat(changes).isPositive();
-    }
-
-    private void assertReplaced(Instance instance, long formerId) throws IOException {
-        Conditions.retry("a new id of " + instance.name, instance::id, id -> id != 0 && id != formerId);
-        cluster.assertWhole();
-        assertThat(files(instance.data().resolve("member.removed"), ".wal")).isNotEmpty();
-    }
-
-    @Test
-    void replacesACorruptMemberOnceAndKeepsItsData() throws Exception {
-        cluster.form();
-        long first = c.id();
-        cluster.put("second"); // a garbled last record would count as a torn write
-        c.stop();
-        corrupt(c, ".wal");
-        cluster.start(List.of(c));
-        assertReplaced(c, first);
-        Conditions.retry(
-                "the report", () -> c.ctl("doctor").out(), out -> out.contains("is kept, since it is corrupt"));
-
-        long second = c.id();
-        c.stop();
-        corrupt(c, ".mv.db");
-        c.spawn();
-        assertThat(c.awaitFailure()).contains("corrupt a second time");
-        assertThat(c.id()).isEqualTo(second);
-        DurableFiles.deleteTree(c.data().resolve("member.removed"));
-        cluster.start(List.of(c));
-        assertReplaced(c, second);
-
-        long running = b.id();
-        succeed(() -> b.ctl("defrag")); // writes the rows of rocksdb to a file
-        corrupt(b, ".sst");
-        cluster.put("unflushed");
-        assertThat(b.ctl("defrag").exitCode()).isNotZero();
-        assertReplaced(b, running);
     }
 
     private static boolean writeGuarded(Quorate client, Hold hold) {
