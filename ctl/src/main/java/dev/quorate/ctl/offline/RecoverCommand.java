@@ -45,7 +45,10 @@ final class RecoverCommand {
         boolean confirmed = arguments.bool("yes");
         Failures.report("", "", () -> {
             RecoverRequest request = new RecoverRequest(
-                    Path.of(arguments.text("data-dir")), confirmed, System::currentTimeMillis, console.out()::println);
+                    Path.of(arguments.text("data-dir")),
+                    confirmed,
+                    console.timer()::wallMillis,
+                    console.out()::println);
             Deadline deadline = Deadline.after(console.timer(), arguments.nanos("timeout"));
             for (boolean done = request.submit(); !done; done = request.poll(deadline.hasPassed())) {
                 try {

@@ -169,6 +169,9 @@ final class ForcedRecovery {
     /** A change that may not be committed makes the quorum harder to reach, so that a stuck cluster can be forced. */
     private Optional<String> quorum() {
         Set<Long> certain = new HashSet<>(log.membersAt(log.commitIndex()).voters());
+        if (self.now().founder() && log.commitIndex() < self.now().members().size()) { // the first write is torn
+            self.now().members().forEach(founder -> certain.add(founder.id()));
+        }
         Set<Long> voters = new HashSet<>(log.membersAt(log.lastIndex()).voters());
         Set<Long> last = Set.copyOf(voters);
         voters.addAll(certain);
