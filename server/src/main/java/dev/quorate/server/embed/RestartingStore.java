@@ -26,12 +26,11 @@ import org.slf4j.Logger;
  */
 final class RestartingStore {
     private static final Logger LOG = Logs.of(RestartingStore.class);
-    private static final Supplier<Store.Retention> NO_RETENTIONS = () -> new Store.Retention() {};
 
     private final Function<StartWaits, RunningMember> launch;
     private final LongSupplier nanos;
     private final ReplaceableServices services = new ReplaceableServices(); // attached and detached under this lock
-    private volatile Supplier<Store.Retention> retentions = NO_RETENTIONS;
+    private volatile Supplier<Store.Retention> retentions = RestartingStore::noRetention;
     private volatile Supplier<String> outage = () -> "";
     private @Nullable MemberStart start; // the latest; guarded by this, like the next field
     private boolean closed;
@@ -39,6 +38,10 @@ final class RestartingStore {
     private RestartingStore(Function<StartWaits, RunningMember> launch, LongSupplier nanos) {
         this.launch = launch;
         this.nanos = nanos;
+    }
+
+    private static Store.Retention noRetention() {
+        return new Store.Retention() {};
     }
 
     /** Returns whether a member has stopped only so that its next start, with the same configuration, can go on. */
@@ -137,7 +140,7 @@ final class RestartingStore {
             latest = start;
             if (open) {
                 outage = () -> reason;
-                retentions = NO_RETENTIONS;
+                retentions = RestartingStore::noRetention;
                 services.detach(error, reason);
             }
         }
