@@ -96,6 +96,9 @@ final class StreamReader {
                 })
                 .onComplete(response -> {
                     dialling = false;
+                    if (response.succeeded()) { // Vert.x would log the reset of a response without a handler
+                        response.result().exceptionHandler(reset -> {});
+                    }
                     if (stopped) {
                         closeConnection();
                     } else if (response.failed()) {
