@@ -160,7 +160,7 @@ final class UrlNetwork {
         private final long clusterId;
         private final Map<String, Handler> handlers = new HashMap<>();
         private final Map<Long, List<String>> peers = new HashMap<>();
-        private final Map<Long, String> introduced = new HashMap<>(); // senders that are not known as members
+        private final Map<Long, String> introduced = new HashMap<>(); // the URLs of senders
         private final Set<Long> removed = new HashSet<>();
         private @Nullable Receiver receiver;
 
@@ -222,7 +222,8 @@ final class UrlNetwork {
             for (Message message : messages) {
                 rules.sends(process, message);
                 long id = message.to();
-                Port target = portAt(peers.containsKey(id) ? urlOf(id) : introduced.get(id));
+                String url = urlOf(id); // both real transports also respond on a connection that the peer has opened
+                Port target = portAt(url == null ? introduced.get(id) : url);
                 if (target != null && !process.isDead()) {
                     carry(process, target.process, () -> target.receive(this, message), () -> {});
                 }
