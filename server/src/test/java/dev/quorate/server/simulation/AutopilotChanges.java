@@ -12,9 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -172,13 +171,13 @@ final class AutopilotChanges {
     }
 
     /** Repeats a request of the operator at the leader until it has taken effect. */
-    private void change(long id, Function<Cluster, CompletableFuture<?>> request, BooleanSupplier done) {
+    private void change(long id, Consumer<Cluster> request, BooleanSupplier done) {
         world.rules.changedByHand.add(id);
         world.awaitUnderLoad("the operator can change the members", () -> {
             for (Pod pod : pods) {
                 InstanceProcess leader = pod.process;
                 if (leader != null && leader.isLeader() && world.millis() % (2 * ELECTION_MILLIS) == 0) {
-                    leader.execute(() -> request.apply(
+                    leader.execute(() -> request.accept(
                             Objects.requireNonNull(leader.member).services().cluster()));
                 }
             }

@@ -31,6 +31,7 @@ final class RecoveryRules {
 
     // No map here is iterated.
     private final Map<InstanceProcess, Long> noQuorumMillis = new HashMap<>(); // when it last could reach none
+    private final Map<InstanceProcess, Long> noLeaderMillis = new HashMap<>();
     private final Map<InstanceProcess, Long> dataCallMillis = new HashMap<>(); // of the last caller with data
     private final Map<InstanceProcess, List<ExportCall>> exportCalls = new HashMap<>();
     private final Map<Long, Long> applied = new HashMap<>(); // highest index, by member id
@@ -44,13 +45,16 @@ final class RecoveryRules {
 
     /** Called after each step, and when a process starts. */
     void observe(InstanceProcess process) {
-        if (!reachesQuorum(process)) {
-            noQuorumMillis.put(process, world.millis());
+        if (!reachesQuorum(process, false)) {
+            noLeaderMillis.put(process, world.millis());
+            if (!reachesQuorum(process, true)) {
+                noQuorumMillis.put(process, world.millis());
+            }
         }
     }
 
     /** Voters without a leader count only if they are the initial ones, which each log names. */
-    private boolean reachesQuorum(InstanceProcess process) {
+    private boolean reachesQuorum(InstanceProcess process, boolean evenWithoutLeader) {
         long clusterId = process.directory.clusterId();
         if (clusterId == 0 || world.network.faultMillis() >= world.millis() - 2 * ELECTION_MILLIS) {
             return false;
@@ -63,7 +67,8 @@ final class RecoveryRules {
                 .toList();
         ClusterHistory cluster = rules.cluster(clusterId);
         return seeds.stream().anyMatch(InstanceProcess::isLeader)
-                || (process.node == null
+                || (evenWithoutLeader
+                        && process.node == null
                         && (process.pod.force || process.directory.request == Request.RECOVER)
                         && cluster.parent == null
                         && cluster.configurations.size() == 1
@@ -73,8 +78,8 @@ final class RecoveryRules {
                                         || seeds.stream().anyMatch(seed -> seed.directory.memberId() == id)));
     }
 
-    private void requireNoQuorum(InstanceProcess process, String rule) {
-        Long last = noQuorumMillis.get(process);
+    private void requireRecently(Map<InstanceProcess, Long> times, InstanceProcess process, String rule) {
+        Long last = times.get(process);
         rules.require(last != null && world.millis() - last < 5 * ELECTION_MILLIS, rule, process);
     }
 
@@ -128,7 +133,7 @@ final class RecoveryRules {
         boolean requested = directory.request == Request.RECOVER && !directory.requestActed;
         rules.require(requested || (process.pod.force && !directory.hadFlag), "a forced recovery acts once", process);
         directory.requestActed = true;
-        requireNoQuorum(process, "a forced recovery never acts against a quorum that it can reach");
+        requireRecently(noQuorumMillis, process, "a forced recovery never acts against a quorum that it can reach");
         rules.require(process.pod.seed, "only seeds vote", process);
         directory.hadFlag = process.pod.force;
         List<Write> kept = acknowledgedIn(old);
@@ -146,7 +151,7 @@ final class RecoveryRules {
                 && !process.directory.isCorrupt(process.directory.data)
                 && next.self().peerUrls().equals(before.self().peerUrls())
                 && rules.cluster(before.clusterId()).members().containsKey(before.id())) {
-            requireNoQuorum(process, "an instance leaves no working quorum for another history");
+            requireRecently(noLeaderMillis, process, "an instance leaves no working quorum for another history");
         }
     }
 
