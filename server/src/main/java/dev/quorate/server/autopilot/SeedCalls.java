@@ -267,8 +267,11 @@ public final class SeedCalls {
                 .toList();
         return survey.withLeader().findAny().isEmpty()
                 && !members.isEmpty()
-                && members.stream().filter(Instance::votes).count()
-                        <= self.seeds().members().size() / 2;
+                && members.stream()
+                        .allMatch(one -> members.stream()
+                                        .filter(seed -> seed.votes() && seed.clusterId() == one.clusterId())
+                                        .count()
+                                <= self.seeds().members().size() / 2);
     }
 
     /** Reports a wait. It is logged after three election timeouts, and then every ten seconds. */
