@@ -72,23 +72,23 @@
     <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.83.1</grpc.version>
     <h2.version>2.4.240</h2.version>
     <jna.version>5.18.1</jna.version>
-    <jackson.version>2.21.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jimfs.version>1.3.0</jimfs.version>
     <jline.version>4.5.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.6.10</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
@@ -102,7 +102,7 @@
     <spring-cloud-context.version>4.3.3</spring-cloud-context.version>
     <spring-security.version>6.5.11</spring-security.version>
     <spring-integration.version>6.5.10</spring-integration.version>
-    <vertx.version>5.2.0</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
 
     <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->
     <!-- Set this to -Xlint:all to see all warnings of a module at once. -->

@@ -6,9 +6,11 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.util.Set;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ASN1TaggedObject;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
@@ -22,10 +24,13 @@ import org.bouncycastle.openssl.PEMException;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads the keys of tokens. No error message contains a part of a key. */
 final class PemKeys {
     private static final JcaPEMKeyConverter CONVERTER = new JcaPEMKeyConverter();
+    private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE");
 
     private PemKeys() {}
 
@@ -78,13 +83,7 @@ final class PemKeys {
 
     /** Reads the first object of a file with a public key or a certificate. */
     static PublicKey publicKey(byte... pem) throws IOException {
-        Object object = first(pem);
-        SubjectPublicKeyInfo info =
-                object instanceof X509CertificateHolder certificate ? certificate.getSubjectPublicKeyInfo() : null;
-        if (object instanceof SubjectPublicKeyInfo plain) {
-            info = plain;
-        }
-        if (info == null) {
+        if (!(first(pem) instanceof SubjectPublicKeyInfo info)) {
             throw new IOException("the file contains no public key");
         }
         try {
@@ -94,10 +93,16 @@ final class PemKeys {
         }
     }
 
+    /** Returns the first object of a file, or the public key if that object is a certificate. */
     private static Object first(byte... pem) throws IOException {
+        String text = new String(pem, StandardCharsets.ISO_8859_1);
         Object object;
-        try (PEMParser parser = new PEMParser(new StringReader(new String(pem, StandardCharsets.ISO_8859_1)))) {
-            object = parser.readObject();
+        try (PemReader blocks = new PemReader(new StringReader(text));
+                PEMParser parser = new PEMParser(new StringReader(text))) {
+            PemObject block = blocks.readPemObject();
+            object = block != null && CERTIFICATE_LABELS.contains(block.getType())
+                    ? keyOfCertificate(block.getContent())
+                    : parser.readObject();
         } catch (IOException | RuntimeException e) {
             throw malformed();
         }
@@ -105,6 +110,14 @@ final class PemKeys {
             throw new IOException("invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key");
         }
         return object;
+    }
+
+    /** Skips the other fields (RFC 5280, 4.1): Bouncy Castle rejects an empty issuer, which is irrelevant to a key. */
+    private static SubjectPublicKeyInfo keyOfCertificate(byte... der) {
+        ASN1Sequence fields =
+                ASN1Sequence.getInstance(ASN1Sequence.getInstance(der).getObjectAt(0));
+        boolean hasVersion = fields.getObjectAt(0) instanceof ASN1TaggedObject;
+        return SubjectPublicKeyInfo.getInstance(fields.getObjectAt(hasVersion ? 6 : 5));
     }
 
     /** Returns an error without the exception of the parser, whose message may contain a part of the file. */

@@ -44,6 +44,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Certificates and private keys in the formats that certificate tools write. */
 @Timeout(120)
 class PemFilesTest {
+    /** From {@code openssl req -x509 -subj /}. Bouncy Castle creates no certificate with an empty issuer. */
+    private static final String EMPTY_ISSUER = """
+            -----BEGIN CERTIFICATE-----
+            MIIBbzCCARagAwIBAgIUeMZT285H2ieBho8cw2vHX+YlU/owCgYIKoZIzj0EAwIw
+            ADAgFw0yNjEyMjkxOTA1MjdaGA8yMTI2MTIwNTE5MDUyN1owADBZMBMGByqGSM49
+            AgEGCCqGSM49AwEHA0IABD0ROrrsaWGuv3Uk1Hf/h/yMIeqHGwRM1XvZl8VtCpkN
+            sxLZ8H5x9s7LI5ALE/zjl2HV7LSzEJQ2vp9mi2CW4B+jbDBqMB0GA1UdDgQWBBQ3
+            njJM1BZJnfN4MrbM7Fr/Tcff+DAfBgNVHSMEGDAWgBQ3njJM1BZJnfN4MrbM7Fr/
+            Tcff+DAPBgNVHRMBAf8EBTADAQH/MBcGA1UdEQEB/wQNMAuCCWxvY2FsaG9zdDAK
+            BggqhkjOPQQDAgNHADBEAiA9kyLN0AoQyZmTps7B7m8FziGihmzaT0F02rH2W8uN
+            ZwIgeevM03fSi3MjUpQLZzJ2P3lD2GrtZjPq/+Nwb/FwCe0=
+            -----END CERTIFICATE-----
+            """;
+
     @TempDir
     Path folder;
 
@@ -157,14 +171,15 @@ class PemFilesTest {
     }
 
     @Test
-    void namesFileAndRemedyIfJavaRefusesAnEmptyName() {
+    void namesFileAndRemedyIfJavaRefusesAnEmptyName() throws IOException {
         CertificateSpec unnamed = CertificateSpec.named("").subject("").names("localhost");
         TestAuthority authority = TestAuthority.create(folder, "authority");
         TestCertificate signed = authority.issue("signed", unnamed);
         assertThatThrownBy(() -> load(signed, ""))
                 .hasMessageContainingAll(signed.cert() + " has neither a subject", "issue it again with a subject");
 
-        TestCertificate self = TestAuthority.selfSigned(folder, "self", unnamed);
+        Path file = Files.writeString(folder.resolve("self.crt"), EMPTY_ISSUER);
+        TestCertificate self = new TestCertificate(file, signed.key(), BigInteger.ONE);
         assertThatThrownBy(() -> load(self, ""))
                 .hasMessageContainingAll(self.cert() + " has an issuer without a name", "a subject, such as O=etcd");
         TestCertificate named = authority.issue("named", CertificateSpec.named("named"));
@@ -173,15 +188,22 @@ class PemFilesTest {
     }
 
     @Test
-    void namesTheRemedyIfAServerPresentsAnEmptyName() throws IOException {
-        TestCertificate self = TestAuthority.selfSigned(
-                folder, "self", CertificateSpec.named("").subject(""));
-        byte[] pem = Files.readAllBytes(self.cert());
+    void namesTheRemedyIfAServerPresentsAnEmptyName() {
+        byte[] pem = Mutations.bytes(EMPTY_ISSUER);
         Throwable refusal = catchThrowable(
                 () -> CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem)));
         assertThat(CertificateErrors.ofHandshake(new SSLException("Failed to parse server certificates", refusal)))
                 .hasValueSatisfying(text -> assertThat(text).contains("of the server has an issuer without", "O=etcd"));
         assertThat(CertificateErrors.ofHandshake(new SSLException("closed"))).isEmpty();
+    }
+
+    @Test
+    void readsTheKeyOfTokensFromACertificateWithAnEmptyIssuer() throws IOException {
+        assertThat(Base64.getEncoder()
+                        .encodeToString(
+                                PemKeys.publicKey(Mutations.bytes(EMPTY_ISSUER)).getEncoded()))
+                .isEqualTo("MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEPRE6uuxpYa6/dSTUd/+H/Iwh6ocb"
+                        + "BEzVe9mXxW0KmQ2zEtnwfnH2zssjkAsT/OOXYdXstLMQlDa+n2aLYJbgHw==");
     }
 
     @Test
