@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens data directories, snapshots, backups and export files of earlier versions ({@code datadirs/README.md}). */
+/** Opens data directories, snapshots, backups and other files of earlier versions ({@code datadirs/README.md}). */
 class OldDataDirIT {
     private static final String DATA_DIRS = "/dev/quorate/tests/datadirs/";
     private static final String CTL =
@@ -97,16 +97,94 @@ class OldDataDirIT {
     void opensADirectoryOfTheAutopilot() throws IOException, InterruptedException {
         unpack("autopilot-8d32645e.tar.gz", "autopilot", work.resolve("data"));
         for (int start = 0; start < 2; start++) {
-            try (ServerProcess server = ServerCommand.quorate(work)
-                    .cluster("m1=http://m1.invalid:2380")
-                    .flags("--autopilot", "--name=m1", "--initial-cluster-token=fixture")
-                    .flags("--initial-advertise-peer-urls=http://m1.invalid:2380")
-                    .start()) {
+            try (ServerProcess server = onlySeed().start()) {
                 assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
                         .contains("\"cluster_id\":4547836556260446560,", "\"member_id\":5729486044843231414,")
                         .contains("\"hash\":3152700211,", "\"revision\":7,");
                 assertThat(etcdctl(server, "get", "k", "--prefix")).isEqualTo("k0\nv6\nk1\nv4\nk2\nv5\n");
             }
+        }
+    }
+
+    private ServerCommand onlySeed() {
+        return ServerCommand.quorate(work)
+                .cluster("m1=http://m1.invalid:2380")
+                .flags("--autopilot", "--name=m1", "--initial-cluster-token=fixture")
+                .flags("--initial-advertise-peer-urls=http://m1.invalid:2380");
+    }
+
+    /** Only the fork in the record of m1 shows that the learner m4 has the data of an ancestor, and may join. */
+    @Test
+    void continuesARecoveredClusterAndKeepsItsRetainedData() throws IOException, InterruptedException {
+        unpack("retained-a62ea136.tar.gz", "retained", work.resolve("unpacked"));
+        Path corrupt = work.resolve("unpacked/m1/member.removed/3ad995cfa070a3ad");
+        Path exported = work.resolve("unpacked/m4/member.removed/5564738ca070ac36");
+        List<FileTree> retained = List.of(FileTree.read(corrupt), FileTree.read(exported));
+        try (ServerProcess survivor = spawnRecovered("m1");
+                ServerProcess learner = spawnRecovered("m4")) {
+            survivor.awaitLine(corrupt + " is kept, since it may have writes that this cluster lacks, and is corrupt");
+            learner.awaitLine(exported + " is kept, since it may have writes that this cluster lacks");
+            for (ServerProcess server : List.of(survivor, learner)) {
+                server.awaitReady();
+                assertThat(etcdctl(server, "get", "k", "--prefix", "--consistency=s"))
+                        .isEqualTo("k1\nfirst\nk2\nrestored\nk3\nrepaired\nk4\nrecovered\n");
+            }
+            assertThat(etcdctl(survivor, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"cluster_id\":2205317627305296081,", "\"member_id\":4240585243128538029,")
+                    .contains("\"hash\":4040765772,", "\"revision\":1798571364265001,");
+        }
+        assertThat(List.of(FileTree.read(corrupt), FileTree.read(exported))).isEqualTo(retained);
+    }
+
+    /** The peer URLs are socket files in the working directory, so the fixture needs no fixed ports. */
+    private ServerProcess spawnRecovered(String name) throws IOException {
+        return ServerCommand.quorate(work.resolve(name))
+                .dataDir(work.resolve("unpacked").resolve(name))
+                .member(name, "unix://" + name + ":2380")
+                .cluster("m1=unix://m1:2380,m2=unix://m2:2380,m3=unix://m3:2380")
+                .flags("--autopilot", "--initial-cluster-token=fixture")
+                .process(builder -> builder.directory(work.toFile()))
+                .spawn();
+    }
+
+    @Test
+    void bootstrapsFromTheLatestFileOfABackupDirectory() throws IOException, InterruptedException {
+        Path backups = work.resolve("unpacked");
+        unpack("backups-a62ea136.tar.gz", "backups", backups);
+        try (ServerProcess server = onlySeed()
+                .flags("--backup-dir=" + backups, "--initial-snapshot=" + backups)
+                .start()) {
+            assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k2\nv2\nk3\nv3\nlast\n3\n");
+        }
+    }
+
+    @Test
+    void restoresAnOlderFileOfABackupDirectory() throws IOException, InterruptedException {
+        Path backups = work.resolve("unpacked");
+        unpack("backups-a62ea136.tar.gz", "backups", backups);
+        Path older = backups.resolve("backup-2026-12-29T19-11-29Z.db");
+        ctl(List.of("snapshot", "restore", older.toString(), "--data-dir=" + work.resolve("data")));
+        try (ServerProcess server = start()) {
+            assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nv1\nk2\nv2\nlast\n2\n");
+        }
+    }
+
+    /** The history is compacted, so the values can only come from the plans. */
+    @Test
+    void resumesAndUndoesRollbackPlans() throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("rollback-a62ea136.tar.gz", "rollback", files);
+        try (ServerProcess server =
+                ServerCommand.quorate(work).dataDir(files.resolve("data")).start()) {
+            String endpoint = "--endpoints=" + server.endpoint();
+            for (String action :
+                    List.of("--resume=" + files.resolve("saved.plan"), "--undo=" + files.resolve("applied.plan"))) {
+                ctl(List.of("rollback", action, "--yes", endpoint, "--command-timeout=30s"));
+            }
+            assertThat(etcdctl(server, "get", "saved/", "--prefix"))
+                    .isEqualTo("saved/changed\nold\nsaved/deleted\nold\n");
+            assertThat(etcdctl(server, "get", "applied/", "--prefix"))
+                    .isEqualTo("applied/added\nnew\napplied/changed\nnew\n");
         }
     }
 

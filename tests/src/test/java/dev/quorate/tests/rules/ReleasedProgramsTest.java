@@ -58,6 +58,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatReadsProblems() throws IOException, InterruptedException {
+        assertThat(run("a62ea136", "Problems")).containsExactly("backup.directory", "true", "true", "backup.db");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -73,7 +78,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Readme.java").toString(),
                         PROGRAMS.resolve("Configured.java").toString(),
                         PROGRAMS.resolve("Recipes.java").toString(),
-                        PROGRAMS.resolve("Coordination.java").toString());
+                        PROGRAMS.resolve("Coordination.java").toString(),
+                        PROGRAMS.resolve("Problems.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
