@@ -8,8 +8,9 @@
   dev/measure/benchmark --alone --keys 100000 --size 100     the rows of the large store, without etcd
   dev/measure/benchmark --report all.json more.json --write  merges results into docs/performance.md and README.md
 
-docs/performance.md describes the method. Progress goes to stderr and the table to stdout. Results are saved after each
-run. Exit codes: 0 success; 2 wrong usage, or a row could not be measured; 128+n ended by signal n.
+docs/contributors/benchmarks.md describes the method. Progress goes to stderr and the table to stdout. Results are saved
+after each run.
+Exit codes: 0 success; 2 wrong usage, or a row could not be measured; 128+n ended by signal n.
 """
 
 from __future__ import annotations

@@ -122,9 +122,10 @@ def commits(result: Figures, side: str = "quorate") -> str:
     return " ".join(parts)
 
 
-def caption(result: Figures) -> str:
+def caption(result: Figures, name_commits: bool = True) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    versions = f"The run compared etcd {commits(result, 'etcd')} with Quorate at commit {commits(result)}."
+    quorate = f"Quorate at commit {commits(result)}" if name_commits else "Quorate"
+    versions = f"The results compare {quorate} with etcd {commits(result, 'etcd')}."
     return f"Measured with {conditions(result['setup'])}\n{versions}\n{store}\n\n"
 
 
@@ -191,7 +192,7 @@ def headlines(result: Figures) -> str:
     """The table of the README."""
     lines = [line for name in HEADLINES for line in compare(result) if line.name == name]
     rows = [[line.workload, line.figure.label, *line.marked_amounts()] for line in lines]
-    return caption(result) + table(["Workload", "Metric", "etcd", "Quorate"], rows)
+    return caption(result, name_commits=False) + table(["Workload", "Metric", "etcd", "Quorate"], rows)
 
 
 def growth(results: list[Figures]) -> str:
