@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
@@ -57,7 +58,7 @@ public abstract class TlsConnectionContract extends ConnectionContract {
 
     @BeforeAll
     static void createCertificate() {
-        certificate = TestTls.create(folder, "ip:127.0.0.1");
+        certificate = TestTls.create(folder, "ip:127.0.0.1,ip:::1");
     }
 
     @Override
@@ -83,6 +84,17 @@ public abstract class TlsConnectionContract extends ConnectionContract {
     private CompletableFuture<Answer> call(String url, @Nullable PeerTls tls) {
         return provider.ask(url, PeerCallNames.MEMBERS, Bytes.EMPTY, tls, PeerSockets.DEFAULTS, TIMEOUT_NANOS)
                 .toCompletableFuture();
+    }
+
+    @Test
+    void answersAtAnIpv6Address() throws IOException {
+        for (String scheme : List.of("http", "https")) {
+            String url = scheme + "://[::1]:" + FreePort.next();
+            PeerTransport member = start(url, tls()).transport();
+            try (member) {
+                assertThat(call(url, tls()).join().body()).isEqualTo(Bytes.utf8("[]"));
+            }
+        }
     }
 
     @Test

@@ -58,11 +58,10 @@ class PeerNetworkTest {
     void followsANameToItsNewAddress() throws Exception {
         AtomicReference<String> address = new AtomicReference<>();
         PeerNetwork network = new PeerNetwork(
-                null,
-                TimeUnit.SECONDS.toNanos(20),
-                PeerSockets.DEFAULTS,
-                failure -> {},
-                host -> InetAddress.getAllByName(address.get()));
+                null, TimeUnit.SECONDS.toNanos(20), PeerSockets.DEFAULTS, failure -> {}, host -> new InetAddress[] {
+                    InetAddress.getByAddress(
+                            host, InetAddress.getByName(address.get()).getAddress())
+                });
         PeerUrl url = PeerUrl.of("http://localhost:" + FreePort.next());
         try {
             for (String host : List.of("127.0.0.1", "127.0.0.2")) {
@@ -79,6 +78,24 @@ class PeerNetworkTest {
                             .isEqualTo(member.getInetAddress().getHostAddress());
                 }
             }
+        } finally {
+            network.close();
+        }
+    }
+
+    @Test
+    void connectsToANameThatHasOnlyAnIpv6Address() throws Exception {
+        InetAddress[] addresses = InetAddress.getAllByName("::1");
+        PeerNetwork network = new PeerNetwork(
+                null, TimeUnit.SECONDS.toNanos(20), PeerSockets.DEFAULTS, failure -> {}, host -> addresses);
+        try (ServerSocket member = new ServerSocket(0, 10, addresses[0])) {
+            PeerUrl url = PeerUrl.of("http://member:" + member.getLocalPort());
+            Promise<HttpClientRequest> opened = Promise.promise();
+            network.execute(() -> network.request(network.requests(), url, HttpMethod.GET, "/")
+                    .onComplete(opened));
+
+            assertThat(opened.future().await().connection().remoteAddress().hostAddress())
+                    .isEqualTo(addresses[0].getHostAddress());
         } finally {
             network.close();
         }
