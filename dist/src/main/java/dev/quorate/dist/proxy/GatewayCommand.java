@@ -3,6 +3,7 @@ package dev.quorate.dist.proxy;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.AddressText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.proxy.tcp.TcpGateway;
 import dev.quorate.server.config.text.Declarations;
@@ -92,8 +93,8 @@ final class GatewayCommand implements ProxyCommands.Command {
         }
         for (InetAddress address : addresses) {
             if (endpoint.port() == own.getPort() && address.equals(own.getAddress())) {
-                throw new IOException("SRV or endpoint (" + endpoint.address() + "->" + address.getHostAddress() + ":"
-                        + endpoint.port() + ") should not resolve to the gateway listen addr (" + listen + ")");
+                throw new IOException("SRV or endpoint (" + endpoint.address() + "->" + AddressText.of(own)
+                        + ") should not resolve to the gateway listen addr (" + listen + ")");
             }
         }
     }

@@ -4,6 +4,7 @@ package dev.quorate.proxy.tcp;
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.TcpKeepAlive;
+import dev.quorate.api.text.AddressText;
 import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.netty.bootstrap.ServerBootstrap;
@@ -109,7 +110,7 @@ public final class TcpGateway implements AutoCloseable {
         if (!bound.isSuccess()) {
             gateway.close();
             throw new IOException(
-                    "listen tcp " + address.getHostString() + ":" + address.getPort() + ": "
+                    "listen tcp " + AddressText.of(address) + ": "
                             + bound.cause().getMessage(),
                     bound.cause());
         }
