@@ -2,6 +2,7 @@
 package dev.quorate.api.text;
 
 import java.io.EOFException;
+import java.net.ConnectException;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Describes a failure for a log or an error message. */
 @API(status = API.Status.INTERNAL)
@@ -20,7 +22,10 @@ public final class FailureText {
     /** Causes can form a cycle. */
     private static final int CAUSES_MAX = 16;
 
-    /** Remedies, by the text of the operating system's error. */
+    /** Netty's native transport gives the error number only in the text. ECONNREFUSED is 111, or 61 on macOS. */
+    private static final Pattern NOT_REFUSED = Pattern.compile("failed with error\\(-(?!(111|61)\\))");
+
+    /** Remedies, by the English text of the system's error. The JDK has neither a type nor a number for these. */
     private static final Map<String, String> REMEDIES = Map.of(
             "no space left on device", "the disk is full: free space on it, but delete none of the member's files",
             "disk quota exceeded", "the disk quota is used up: raise it, and delete none of the member's files",
@@ -94,6 +99,18 @@ public final class FailureText {
     /** Returns whether a failure only reports that the connection was closed, which is no reason for a warning. */
     public static boolean isClosedConnection(Throwable failure) {
         return failure instanceof ClosedChannelException || failure instanceof EOFException;
+    }
+
+    /**
+     * Returns whether the other host has refused a connection, as it does if a process has ended, but not if it hangs.
+     * The words of the message depend on the locale. Netty's connect timeout, which expires before the system's, is a
+     * subclass of {@link ConnectException}.
+     */
+    public static boolean isRefusedConnection(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> cause.getClass() == ConnectException.class
+                        && !NOT_REFUSED.matcher(reasonOf(cause)).find());
     }
 
     /** Returns "closed channel" for {@code ClosedChannelException}, and "EOF" for {@code EOFException}. */

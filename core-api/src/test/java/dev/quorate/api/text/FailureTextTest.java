@@ -67,6 +67,30 @@ class FailureTextTest {
     }
 
     @Test
+    void recognizesARefusedConnectionInEveryLanguage() {
+        for (String call :
+                new String[] {"", "connect(..) failed with error(-111): ", "connect(..) failed with error(-61): "}) {
+            Throwable refused = new ConnectException(call + "Verbindungsaufbau abgelehnt");
+            assertThat(FailureText.isRefusedConnection(refused)).as(call).isTrue();
+            assertThat(FailureText.isRefusedConnection(new IOException(refused)))
+                    .as(call)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("serial") // the subclass stands for Netty's
+    void takesNoOtherFailureForARefusedConnection() {
+        assertThat(new Throwable[] {
+                    new ConnectException("connection timed out after 2000 ms") {},
+                    new ConnectException("finishConnect(..) failed with error(-110): Connection timed out"),
+                    new IOException("Connection refused"),
+                    null
+                })
+                .noneMatch(FailureText::isRefusedConnection);
+    }
+
+    @Test
     void omitsTheMissingMessageInAFailureOfNetty() {
         Throwable annotated = new IOException("null: /10.0.0.1:2380", new NoRouteToHostException());
 

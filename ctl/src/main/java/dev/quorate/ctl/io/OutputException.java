@@ -15,7 +15,10 @@ public final class OutputException extends RuntimeException {
         super(FailureText.of(cause).toLowerCase(Locale.ROOT), cause);
     }
 
-    /** Returns whether the reader has closed its end of a pipe. The JDK reports that only in the text. */
+    /**
+     * Returns whether the reader has closed its end of a pipe. The JDK reports that only in the text, which the
+     * launcher keeps in English.
+     */
     public boolean isClosedPipe() {
         return FailureText.of(this).contains("pipe");
     }

@@ -68,6 +68,7 @@ class LauncherTest {
                 .merge("PATH", work.resolve(onPath).resolve("bin").toString(), (path, first) -> first + ":" + path);
         builder.environment().put("LANG", "C");
         builder.environment().put("LC_ALL", "POSIX");
+        builder.environment().put("LANGUAGE", "zh_CN");
         Process process = Conditions.killedAfterLimit(builder.start());
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
@@ -84,6 +85,16 @@ class LauncherTest {
                 .contains("<" + work.resolve("home/lib/a.jar") + ":" + work.resolve("home/lib/b.jar") + ">")
                 .endsWith("<dev.quorate.dist.Main>", "<--name=a b>", "C.UTF-8");
         assertThat(start("new", "old")).startsWith("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/quorated", "bin/quoratectl"})
+    void keepsTheErrorsOfTheSystemInEnglish(String launcher) throws IOException, InterruptedException {
+        Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/bin/quoratectl"));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        java("some", "JAVA_VERSION=\"17\"\n", "echo \"$LC_ALL ${LANGUAGE-unset}\"");
+
+        assertThat(start(launcher, "some", "some").lines()).endsWith("C.UTF-8 unset");
     }
 
     @Test

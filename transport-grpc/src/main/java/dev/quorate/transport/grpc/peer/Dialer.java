@@ -7,7 +7,6 @@ import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -205,7 +204,7 @@ final class Dialer {
             } else if (status.getCode() != Status.Code.UNAVAILABLE) {
                 warn("request sent was rejected by remote peer", url, status, trailers);
             }
-            allRefused &= isRefusedConnection(status.getCause());
+            allRefused &= FailureText.isRefusedConnection(status.getCause());
             if (addressIndex + 1 < addresses.size()) {
                 dial(addresses, addressIndex + 1);
             } else {
@@ -224,16 +223,6 @@ final class Dialer {
             if (dialling != null) {
                 dialling.close(Status.CANCELLED.withDescription("cancelled"));
             }
-        }
-
-        /** The operating system refuses connections to a process that has ended, but not to one that hangs. */
-        private static boolean isRefusedConnection(@Nullable Throwable failure) {
-            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ConnectException && FailureText.of(cause).contains("Connection refused")) {
-                    return true;
-                }
-            }
-            return false;
         }
     }
 }

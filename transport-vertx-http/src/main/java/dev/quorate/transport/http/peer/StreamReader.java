@@ -11,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import java.net.ConnectException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,7 +102,7 @@ final class StreamReader {
                         closeConnection();
                     } else if (response.failed()) {
                         peer.connectionFailed(response.cause());
-                        if (isRefusedConnection(response.cause())) {
+                        if (FailureText.isRefusedConnection(response.cause())) {
                             peer.connectionRefused(url);
                         }
                         dialFailed(url, network.reasonOf(response.cause()));
@@ -127,11 +126,6 @@ final class StreamReader {
                         attempt.result().reset(); // returns it to the pool
                     }
                 });
-    }
-
-    /** The operating system refuses connections to a process that has ended, but not to one that hangs. */
-    private static boolean isRefusedConnection(Throwable cause) {
-        return cause instanceof ConnectException && FailureText.of(cause).contains("Connection refused");
     }
 
     private void handleResponse(PeerUrl url, HttpClientResponse response) {
