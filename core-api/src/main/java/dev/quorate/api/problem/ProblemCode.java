@@ -38,6 +38,7 @@ public enum ProblemCode {
     DISK_REPLACEMENT("enlarge the volume, or delete keys or other files"),
     BACKUP_DIRECTORY("give the member write access, or change --backup-dir"),
     BACKUP_OVERDUE("give all members a writable --backup-dir with free space"),
+    BACKUP_CONFLICT("give that cluster a --backup-dir of its own, and move its backups away"),
     CERTIFICATES_EXPIRY("renew it; if it is a CA that is no longer needed, remove it from its file"),
     CERTIFICATES_INVALID("replace the certificate and its key"),
     AUTOPILOT_WAITS("the autopilot continues by itself once the cause is gone"),

@@ -3,10 +3,10 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.ConfState;
-import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.HashSet;
 import java.util.List;

@@ -4,9 +4,9 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,22 +27,6 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public record History(
         long clusterId, List<Fork> forks, @Nullable Position end, long formerId) {
-    /** Place of an entry. The order is that in which Raft compares logs. */
-    record Position(long term, long index) implements Comparable<Position> {
-        static final Position START = new Position(0, 0);
-
-        static Position of(SurvivorLog log, long index) {
-            return new Position(log.termOf(index), index);
-        }
-
-        @Override
-        public int compareTo(Position other) {
-            return Comparator.comparingLong(Position::term)
-                    .thenComparingLong(Position::index)
-                    .compare(this, other);
-        }
-    }
-
     /**
      * What a survivor has kept of a history.
      *
@@ -61,7 +45,7 @@ public record History(
          * an equal term proves that two logs match.
          */
         boolean covers(Position other) {
-            return other.index <= commitIndex || (other.term == end.term && other.index <= end.index);
+            return other.index() <= commitIndex || (other.term() == end.term() && other.index() <= end.index());
         }
 
         /** Encodes a fork, or the end of a log. */
@@ -69,8 +53,8 @@ public record History(
             return new ProtoWriter()
                     .varint(1, clusterId)
                     .varint(2, commitIndex)
-                    .varint(3, end.term)
-                    .varint(4, end.index)
+                    .varint(3, end.term())
+                    .varint(4, end.index())
                     .varint(5, lastRevision)
                     .varint(6, nextRevision)
                     .toBytes();

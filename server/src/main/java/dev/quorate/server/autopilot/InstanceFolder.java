@@ -10,6 +10,7 @@ import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
 import dev.quorate.server.node.SurvivorLog;
@@ -135,6 +136,11 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     @Override
     public RecoverRequests requests() {
         return requests;
+    }
+
+    @Override
+    public HistoryFile backupHistory() {
+        return new HistoryFile(member);
     }
 
     @Override

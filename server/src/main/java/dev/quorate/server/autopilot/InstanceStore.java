@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.StoredLog;
+import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.node.SurvivorLog;
 import java.nio.file.Path;
@@ -36,6 +37,9 @@ public interface InstanceStore {
     Path saveSnapshot(String name, SnapshotImage image);
 
     RecoverRequests requests();
+
+    /** Reads the history under which the log is backed up. Called only before the member starts. */
+    HistoryFile backupHistory();
 
     /** Replaces the record and the Raft log together. The new log has the ids of the record. */
     void replaceLog(Bytes record, SurvivorLog old, StoredLog next);

@@ -3,11 +3,12 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
-import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
 import dev.quorate.server.autopilot.Repair.Step;
+import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import java.util.HashSet;
 import java.util.List;
@@ -142,7 +143,7 @@ public final class JoinProtocol {
         if (self.isSeed()) {
             all.put(self.config().name(), known.addTo(state()));
         }
-        return BootstrapSource.of(all);
+        return BootstrapSource.of(all, BackupOwner.ofSeeds(self.config()));
     }
 
     private boolean hasListened() {

@@ -15,6 +15,7 @@ import dev.quorate.server.autopilot.Repair.Step;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.ArrayList;
@@ -228,6 +229,7 @@ public final class LocalInstance {
                 now().agreedSeeds(),
                 config.cluster().forceNew(),
                 repair);
+        store.backupHistory().forkAt(Position.of(log, log.lastIndex()));
         store.replaceLog(next.encode(), log, log.wholeAlone());
         instance = next;
         forcing = false;

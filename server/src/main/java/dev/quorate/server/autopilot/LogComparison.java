@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
-import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Repair.Step;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
+import dev.quorate.server.node.Position;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

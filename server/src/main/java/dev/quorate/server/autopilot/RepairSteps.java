@@ -25,6 +25,11 @@ import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.backup.BackupCatalog;
+import dev.quorate.server.backup.BackupContent;
+import dev.quorate.server.backup.BackupHistory;
+import dev.quorate.server.backup.BackupOrigin;
+import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -35,6 +40,7 @@ import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.transfer.StoreReplacement;
 import dev.quorate.server.transfer.VerifiedSnapshots;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -106,7 +112,8 @@ public final class RepairSteps {
     }
 
     private void export() {
-        String name = InitialSnapshots.backupName(seeds.clock.wallMillis());
+        long millis = seeds.clock.wallMillis();
+        String name = InitialSnapshots.backupName(millis);
         Path path = self.store().withStore((engine, log) -> {
             SurvivorLog whole = Objects.requireNonNull(log);
             apply(engine, whole, whole.applied(), whole.lastIndex());
@@ -117,7 +124,14 @@ public final class RepairSteps {
             }
         });
         try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), path)) {
-            self.exported(KnownSnapshot.of(path.toString(), KnownSnapshot.Kind.PROTECTED, file));
+            BackupHistory history = self.store().backupHistory().get();
+            BackupOrigin origin = new BackupOrigin(history, BackupOwner.ofSeeds(self.config()), millis, false);
+            self.exported(
+                    history.id() == 0
+                            ? BackupCatalog.describe(path, file, format, KnownSnapshot.Kind.PROTECTED)
+                            : BackupCatalog.beside(path, format).addRecord(name, origin));
+        } catch (IOException e) {
+            throw new AutopilotException("cannot write the record of " + path + ": " + FailureText.of(e));
         }
         respond(
                 State.DONE,
@@ -132,13 +146,14 @@ public final class RepairSteps {
         loggedMillis = seeds.millis();
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if each member had an entry
+        self.store().backupHistory().set(known.restoredHistory());
         self.restartLog(self.store().withStore((engine, log) -> {
             try (SnapshotFile file = openChosen(known)) {
                 StoreReplacement.install(
                         engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
             WriteBatch batch = new WriteBatch();
-            for (long former : known.memberIds()) { // they show later that a backup descends from this one
+            for (long former : known.content().memberIds()) { // they show later that a backup descends from this one
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
                 batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
             }
@@ -153,14 +168,20 @@ public final class RepairSteps {
 
     private SnapshotFile openChosen(KnownSnapshot known) {
         String cause = "the file has other content now";
+        Path path = Path.of(known.path());
+        SnapshotFile file = null;
         try {
-            SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), Path.of(known.path()));
-            if (KnownSnapshot.of(known.path(), known.kind(), file).equals(known)) {
+            file = VerifiedSnapshots.open(Objects.requireNonNull(format), path);
+            BackupContent found =
+                    BackupCatalog.describe(path, file, format, known.kind()).content();
+            if (found.isSameFileAs(known.content())) {
                 return file;
             }
-            file.close();
-        } catch (SnapshotException e) {
+        } catch (SnapshotException | IOException e) {
             cause = FailureText.of(e);
+        }
+        if (file != null) {
+            file.close();
         }
         throw new AutopilotException("the seeds have chosen the snapshot " + known.path()
                 + ": put it back. To choose again, stop all" + " seeds and move their data dirs away. Cause: " + cause);

@@ -12,6 +12,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.node.Position;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -255,8 +256,8 @@ public final class SeedCalls {
 
     private boolean haveEmptyLogs(SeedResponses survey) {
         return Stream.concat(survey.instances(), Stream.of(state.get().instance()))
-                .allMatch(one -> !one.hasData()
-                        || History.Position.START.equals(one.history().end()));
+                .allMatch(one ->
+                        !one.hasData() || Position.START.equals(one.history().end()));
     }
 
     private boolean lacksMajority(SeedResponses survey) {

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.server.node.Position;
 import java.util.List;
 import org.apiguardian.api.API;
 
@@ -25,8 +26,18 @@ public interface BackedUpCluster {
     /** Returns whether a recovery has skipped a revision. A backup of that revision may be the last copy of a write. */
     boolean hasSkipped(long revision);
 
+    /** Returns the id of the leader that this member knows; 0 for none. Cheap. */
+    long leaderId();
+
     /** Returns whether this member is the leader. Cheap. */
-    boolean isLeader();
+    default boolean isLeader() {
+        return leaderId() == memberId();
+    }
+
+    /** Waits until this member has applied all committed entries, and returns the last of them. */
+    Position position();
+
+    BackupOwner owner();
 
     /**
      * Returns the ids of the other members.

@@ -10,44 +10,57 @@ import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.node.Position;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /**
- * Facts that decide whether one backup can replace another. They are read from the backup, because its name has only
- * the time and scripts depend on that name.
+ * The facts that can be read from a snapshot file itself.
  *
  * @param revision revision of the keys
+ * @param position last applied entry; {@code START} in a report of release 0.0.5
  * @param corrupt whether the alarm {@code CORRUPT} was active
+ * @param memberIds the current and the removed members. A snapshot has all those of the earlier ones of its history
+ * @param currentIds the current members
+ * @param checksum the SHA-256 with which the file ends; empty if it has none
  */
-record BackupContent(long revision, boolean corrupt) {
+@API(status = API.Status.INTERNAL)
+public record BackupContent(
+        long revision, Position position, boolean corrupt, Set<Long> memberIds, Set<Long> currentIds, Bytes checksum) {
+    static final BackupContent NONE = new BackupContent(0, Position.START, false, Set.of(), Set.of(), Bytes.EMPTY);
+
     /** Reads all keys of a backup. */
-    static BackupContent of(SnapshotFile file) {
+    static BackupContent of(SnapshotFile file, Bytes checksum) {
         long[] revision = {1};
+        long[] applied = {0, 0};
         boolean[] corrupt = {false};
         Consumer<Bytes> raise = key -> revision[0] = Math.max(revision[0], RevisionKeys.main(key));
         scan(file, Buckets.KEY, row -> raise.accept(row.key()));
         scan(file, Buckets.META, row -> {
             if (row.key().equals(Buckets.SCHEDULED_COMPACT_REVISION)) { // the compaction may have removed the last rows
                 raise.accept(row.value());
+            } else if (row.key().equals(Buckets.TERM)) {
+                applied[0] = Buckets.longValue(row.value());
+            } else if (row.key().equals(Buckets.CONSISTENT_INDEX)) {
+                applied[1] = Buckets.longValue(row.value());
             }
         });
         scan(
                 file,
                 Buckets.ALARM,
                 row -> corrupt[0] |= AlarmRecords.decode(row.key()).alarm() == AlarmType.CORRUPT);
-        return new BackupContent(revision[0], corrupt[0]);
+        Set<Long> ids = currentIds(file);
+        scan(file, Buckets.MEMBERS_REMOVED, row -> ids.add(MemberRecords.id(row.key())));
+        return new BackupContent(
+                revision[0], new Position(applied[0], applied[1]), corrupt[0], ids, currentIds(file), checksum);
     }
 
-    /**
-     * Returns the ids of the current and the removed members. They identify the cluster, whose id is not in the file:
-     * each backup of a cluster has all ids of the earlier ones. Reads only a few pages.
-     */
-    static Set<Long> memberIds(SnapshotFile file) {
+    /** Returns the ids of the current members. Reads only a few pages. */
+    static Set<Long> currentIds(SnapshotFile file) {
         Set<Long> ids = new HashSet<>();
         scan(file, Buckets.MEMBERS, row -> ids.add(MemberRecords.id(row.key())));
-        scan(file, Buckets.MEMBERS_REMOVED, row -> ids.add(MemberRecords.id(row.key())));
         return ids;
     }
 
@@ -71,8 +84,28 @@ record BackupContent(long revision, boolean corrupt) {
         }
     }
 
-    /** Returns whether this backup is at least as valuable as another one of the same cluster. */
+    /** Returns whether this is the file that a seed has reported. Release 0.0.5 reports only revision and members. */
+    public boolean isSameFileAs(BackupContent reported) {
+        return reported.position.equals(Position.START)
+                ? reaches(reported) && reported.reaches(this)
+                : equals(reported);
+    }
+
+    /** Returns whether this file has the members and the revision of another one. It may lack its changes of users. */
+    boolean reaches(BackupContent other) {
+        return revision >= other.revision && memberIds.containsAll(other.memberIds);
+    }
+
+    /**
+     * Orders two files of which one has no record. The two sides of a split brain admit different members. Changes of
+     * users and leases raise no revision, and indexes can be compared only within one log.
+     */
     boolean supersedes(BackupContent other) {
-        return revision >= other.revision && (other.corrupt || !corrupt);
+        if (revision != other.revision || position.equals(Position.START) || other.position.equals(Position.START)) {
+            return reaches(other);
+        }
+        return memberIds.equals(other.memberIds)
+                && currentIds.equals(other.currentIds)
+                && position.index() >= other.position.index();
     }
 }

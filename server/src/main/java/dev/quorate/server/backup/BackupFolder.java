@@ -1,38 +1,48 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.SnapshotStream;
-import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.transfer.VerifiedSnapshots;
+import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessMode;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.BooleanSupplier;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 
 /**
- * Writes backups to a directory. Several members and clusters may share it.
+ * Backups in a directory. Only the backups are visible, because scripts of users list and match them.
  *
  * <pre>
- * backup-2026-05-01T06-00-00Z.db               complete and verified, in the format of etcdctl snapshot save
- * backup-2026-05-01T12-00-00Z.db.8e9e05c.part  being written by the member 8e9e05c
- * .latest-cdf818194e3a8c32                     link to the last backup of a cluster, if there are several clusters
+ * backup-2026-05-01T06-00-00Z.db                      complete and verified, in the format of etcdctl snapshot save
+ * .backup-2026-05-01T06-00-00Z.db.record              its record
+ * backup-2026-05-01T12-00-00Z.db.RANDOM.8e9e05c.part  being written by the member 8e9e05c
+ * .latest-cdf818194e3a8c32                            link to the last backup of a cluster, if there are several
  * </pre>
- *
- * <p>All methods block. Not thread-safe.
  */
-final class BackupFolder {
-    /** Space that a backup leaves free: the member may store its data on the same file system. */
+@API(status = API.Status.INTERNAL)
+public final class BackupFolder implements BackupStore {
+    /** Space that a backup leaves free above the reserve: the member may store its data on the same file system. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
     /** One sync of a large file would delay the log writes of a member on the same disk. */
@@ -41,15 +51,23 @@ final class BackupFolder {
     private final Path folder;
     private final SnapshotFormat format;
     private final String partSuffix;
+    private final LongSupplier reserveBytes;
 
-    BackupFolder(Path folder, SnapshotFormat format, long memberId) {
+    /** @param reserveBytes returns the disk reserve of the member if it is on this file system, and otherwise 0 */
+    public BackupFolder(Path folder, SnapshotFormat format, long memberId, LongSupplier reserveBytes) {
         this.folder = folder;
         this.format = format;
         this.partSuffix = "." + Long.toHexString(memberId) + ".part";
+        this.reserveBytes = reserveBytes;
     }
 
-    /** Creates the directory, and checks that this process may create files in it. */
-    void prepare() throws IOException {
+    /** Opens a directory for an instance that is not a member. */
+    public BackupFolder(Path folder, SnapshotFormat format) {
+        this(folder, format, 0, () -> 0);
+    }
+
+    @Override
+    public void prepare() throws IOException {
         DurableFiles.createPrivateDirectories(folder);
         if (!Files.isDirectory(folder)) {
             throw new NotDirectoryException(folder.toString());
@@ -57,118 +75,145 @@ final class BackupFolder {
         folder.getFileSystem().provider().checkAccess(folder, AccessMode.WRITE);
     }
 
-    /**
-     * Writes the content of a backup to a temporary file.
-     *
-     * @param millis time in the name of the backup
-     * @param isCancelled returns whether to give up
-     * @return the file, for {@link #complete}
-     * @throws IOException if it cannot be written or was cancelled; no file is left then
-     */
-    Path write(SnapshotStream snapshot, long millis, BooleanSupplier isCancelled) throws IOException {
-        prepare();
-        removeParts();
-        Path part = folder.resolve(BackupName.of(millis) + partSuffix);
-        boolean written = false;
-        try (FileChannel file =
-                DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            write(snapshot, file, isCancelled);
-            written = true;
-            return part;
-        } finally {
-            if (!written) {
-                Files.deleteIfExists(part);
+    @Override
+    public List<Item> list() throws IOException {
+        List<Item> items = new ArrayList<>();
+        for (String name : names()) {
+            if (BackupName.millisOf(BackupName.withoutRecord(name)) < 0) {
+                continue;
             }
+            try {
+                BasicFileAttributes file = Files.readAttributes(folder.resolve(name), BasicFileAttributes.class);
+                if (file.isRegularFile()) {
+                    items.add(
+                            new Item(name, file.size(), file.lastModifiedTime().toMillis()));
+                }
+            } catch (NoSuchFileException e) { // deleted since the listing, or a link to a volume that is missing
+                if (Files.isSymbolicLink(folder.resolve(name))) {
+                    items.add(new Item(name, 0, 0));
+                }
+            }
+        }
+        return items;
+    }
+
+    private List<String> names() throws IOException {
+        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> String.valueOf(file.getFileName())).toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException("cannot list " + folder, e);
         }
     }
 
-    /**
-     * Reads a written file back, verifies it, and only then gives it the name of a backup. If that name exists, the
-     * backup gets that of the next free second.
-     *
-     * @throws IOException if the file is damaged; it is deleted then
-     */
-    Path complete(Path part) throws IOException {
+    @Override
+    public InputStream get(String name) throws IOException {
+        return Files.newInputStream(folder.resolve(name));
+    }
+
+    @Override
+    public SnapshotFile open(String name, boolean verified) {
+        Path file = folder.resolve(name);
+        return verified ? VerifiedSnapshots.open(format, file) : format.openUnverified(file);
+    }
+
+    @Override
+    public String put(Iterator<String> names, Content content) throws IOException {
+        prepare();
+        removeParts();
+        String name = names.next();
+        Path part = folder.resolve(name + "." + UUID.randomUUID() + partSuffix); // a clone has the same member id
         try {
-            verify(part);
-            for (long millis = millisOfPart(part); ; millis += 1000) {
-                Path backup = folder.resolve(BackupName.of(millis));
-                if (DurableFiles.renameIfAbsent(part, backup)) {
-                    return backup;
-                }
+            try (FileChannel file =
+                    DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                content.writeTo(new SyncedOutput(file));
+                file.force(true);
             }
+            if (BackupName.millisOf(name) >= 0) {
+                verify(part);
+            }
+            while (!DurableFiles.renameIfAbsent(part, folder.resolve(name))) {
+                if (!names.hasNext()) {
+                    throw new FileAlreadyExistsException(locate(name));
+                }
+                name = names.next();
+            }
+            return name;
         } finally {
             Files.deleteIfExists(part);
         }
     }
 
-    /** Returns the time in the name of a temporary file of this member; -1 for other files. */
-    private long millisOfPart(Path file) {
-        String name = String.valueOf(file.getFileName());
-        return name.endsWith(partSuffix)
-                ? BackupName.millisOf(name.substring(0, name.length() - partSuffix.length()))
-                : -1;
-    }
-
     /** Removes the files that this member has left behind when it was killed. */
     private void removeParts() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.filter(file -> millisOfPart(file) >= 0).toList()) {
-                Files.deleteIfExists(file);
+        for (String name : names()) {
+            if (name.endsWith(partSuffix) && name.matches("\\.?backup-[-0-9T]+Z\\.db\\..*")) {
+                delete(name);
             }
         }
     }
 
-    private void write(SnapshotStream snapshot, FileChannel file, BooleanSupplier isCancelled) throws IOException {
-        boolean first = true;
-        long unsynced = 0;
-        for (SnapshotResponse chunk = snapshot.next(); chunk != null; chunk = snapshot.next()) {
-            if (isCancelled.getAsBoolean()) {
-                throw new IOException("the member is no longer the leader, or is shutting down");
-            }
-            if (first) {
-                checkSpace(chunk.remainingBytes());
-                first = false;
-            }
-            Bytes blob = chunk.blob();
-            ByteBuffer rest = ByteBuffer.wrap(blob.sharedArray(), blob.sharedOffset(), blob.length());
-            while (rest.hasRemaining()) {
-                unsynced += file.write(rest);
-            }
-            if (unsynced >= UNSYNCED_BYTES_MAX) {
+    /** Checks the space at each sync, because the store grows while a backup is written. */
+    private final class SyncedOutput extends FilterOutputStream {
+        private final FileChannel file;
+        private long unsyncedBytes;
+
+        SyncedOutput(FileChannel file) {
+            super(Channels.newOutputStream(file));
+            this.file = file;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            unsyncedBytes += length;
+            if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
                 file.force(false);
-                unsynced = 0;
+                unsyncedBytes = 0;
+                requireSpace(0);
             }
-        }
-        file.force(true);
-    }
-
-    private void checkSpace(long neededBytes) throws IOException {
-        long free = DurableFiles.freeBytes(folder);
-        if (free < neededBytes + FREE_BYTES_MIN) {
-            throw new IOException("not enough space in " + folder + ": " + free + " bytes are free, the backup needs "
-                    + neededBytes + " and leaves " + FREE_BYTES_MIN + " free");
         }
     }
 
     private void verify(Path file) throws IOException {
-        try (SnapshotFile content = format.open(file)) {
+        try (SnapshotFile content = VerifiedSnapshots.open(format, file)) {
             if (!content.hasHash()) {
                 throw new IOException("the written backup has no hash");
             }
-            content.verifyHash();
         } catch (SnapshotException e) {
             throw new IOException("the written backup is damaged: " + FailureText.of(e), e);
         }
     }
 
-    /** Points the link of a cluster to a backup. The link is hidden, so that no pattern of a script matches it. */
-    void linkLatest(long clusterId, Path backup, boolean shared) throws IOException {
+    @Override
+    public void delete(String name) throws IOException {
+        Files.deleteIfExists(folder.resolve(name));
+    }
+
+    @Override
+    public void requireSpace(long bytes) throws FullException {
+        long free = DurableFiles.freeBytes(folder);
+        long kept = FREE_BYTES_MIN + reserveBytes.getAsLong();
+        if (free < bytes + kept) {
+            throw new FullException("not enough space in " + folder + ": " + free + " bytes are free, the backup "
+                    + (bytes == 0 ? "" : "needs " + bytes + " and ") + "leaves " + kept + " free");
+        }
+    }
+
+    @Override
+    public String locate(String name) {
+        return folder.resolve(name).toString();
+    }
+
+    @Override
+    public void markLatest(long clusterId, String name, boolean shared) throws IOException {
         Path link = folder.resolve(".latest-" + Long.toHexString(clusterId));
         if (shared || Files.isSymbolicLink(link)) {
             Path part = link.resolveSibling(link.getFileName() + partSuffix);
             Files.deleteIfExists(part);
-            Files.createSymbolicLink(part, folder.relativize(backup));
+            Files.createSymbolicLink(part, folder.relativize(folder.resolve(name)));
             DurableFiles.replace(part, link);
         }
     }

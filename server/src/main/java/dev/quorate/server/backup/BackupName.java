@@ -6,7 +6,9 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Iterator;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Names such as {@code backup-2026-05-01T06-00-00Z.db}. Scripts of users match and sort them. */
 final class BackupName {
@@ -21,6 +23,20 @@ final class BackupName {
 
     static String of(long millis) {
         return FORMAT.format(Instant.ofEpochMilli(millis));
+    }
+
+    /** Returns the name of a time, and then those of the following seconds. */
+    static Iterator<String> from(long millis) {
+        return Stream.iterate(millis, time -> time + 1000).map(BackupName::of).iterator();
+    }
+
+    static String recordOf(String backup) {
+        return "." + backup + ".record";
+    }
+
+    /** Returns the name of the backup that a record describes. Other names stay. */
+    static String withoutRecord(String name) {
+        return name.replaceFirst("^\\.(.*)\\.record$", "$1");
     }
 
     /** Returns the time in the name of a backup; -1 for other names. */

@@ -1,152 +1,145 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.api.snapshot.SnapshotFile;
-import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
 
 /**
- * Finds the backups of this cluster in a directory, and deletes those that a new one has replaced.
+ * Decides which backups a history may delete. A pure function of the records.
  *
- * <p>Other files neither delay a backup nor count for the retention, and are never deleted: backups of other clusters,
- * files that cannot be read, and files with a time in the future. All methods block. Not thread-safe, except
- * {@link #lastMillis}.
+ * <p>A backup is deleted only if it is this history's own, enough later backups exist, and one of those has all its
+ * writes. Own are: the history's scheduled backups; an ancestor's up to the fork, if token and addresses match and the
+ * ancestor has written nothing since; and files without a record that list this member as a current member.
+ *
+ * @param count number of backups to keep
+ * @param lost tests whether a file of a revision has writes that a recovery has lost
  */
-final class BackupRetention {
-    private static final Logger LOG = Logs.of(BackupRetention.class);
-
-    private final Path folder;
-    private final SnapshotFormat format;
-
-    /** Content of the backups that were kept for their value, so that each new backup does not read them again. */
-    private final Map<Path, BackupContent> kept = new HashMap<>();
-
-    BackupRetention(Path folder, SnapshotFormat format) {
-        this.folder = folder;
-        this.format = format;
-    }
-
-    /** Returns the time of the last backup of a member's cluster, in milliseconds since 1970. */
-    OptionalLong lastMillis(long memberId, long nowMillis) throws IOException {
-        for (Path file : newestFirst(folder)) {
-            if (!BackupName.isFuture(millisOf(file), nowMillis)
-                    && memberIds(file).contains(memberId)) {
-                return OptionalLong.of(millisOf(file));
-            }
-        }
-        return OptionalLong.empty();
-    }
+record BackupRetention(int count, BackupHistory history, BackupOwner owner, long nowMillis, LongPredicate lost) {
+    /**
+     * What to do with the backups of a location.
+     *
+     * @param own the latest first
+     * @param expired those of {@code own} to delete
+     * @param kept the backups that stay until a person deletes them
+     */
+    record Plan(List<Entry> own, List<Entry> expired, List<Entry> kept) {}
 
     /**
-     * Deletes the backups of this cluster beyond a number, unless they are more valuable than the new one.
+     * Returns the plan.
      *
-     * @param fresh the backup that was just written; it is one of those to keep
-     * @param lost tests whether a backup of a revision has writes that a recovery has lost
-     * @return whether the directory also has backups of another cluster
+     * @param all the latest name first. A file without a record is known only if it lists this member
      */
-    boolean retain(Path fresh, int count, long nowMillis, LongPredicate lost) throws IOException {
-        Set<Long> cluster;
-        BackupContent content;
-        try (SnapshotFile file = format.openUnverified(fresh)) {
-            cluster = BackupContent.memberIds(file);
-            content = BackupContent.of(file);
-        }
-        List<Path> future = new ArrayList<>();
-        List<Path> foreign = new ArrayList<>();
-        List<Path> valuable = new ArrayList<>();
-        boolean shared = false;
-        int own = 1;
-        for (Path file : newestFirst(folder)) {
-            if (file.equals(fresh)) {
-                continue;
+    Plan plan(List<Entry> all) {
+        List<Long> ancestors = List.copyOf(history.forks().keySet());
+        List<Entry> recorded = all.stream()
+                .filter(backup -> backup.origin() != null && isOwn(backup, all))
+                .sorted(Comparator.<Entry>comparingInt(
+                                backup -> isOfHistory(backup) ? ancestors.size() : ancestors.indexOf(idOf(backup)))
+                        .thenComparing(backup -> known(backup).position())
+                        .thenComparing(backup -> !isFuture(backup))
+                        .thenComparing(Entry::name)
+                        .reversed())
+                .toList();
+        List<Entry> unrecorded = all.stream()
+                .filter(backup -> backup.origin() == null && backup.known() != null && !isFuture(backup))
+                .toList();
+        List<Entry> own = Stream.concat(recorded.stream(), unrecorded.stream()).toList();
+        List<Entry> kept = new ArrayList<>(all);
+        kept.removeAll(own);
+        List<Entry> expired = new ArrayList<>();
+        int later = 0;
+        int laterClean = 0; // a backup with CORRUPT displaces no clean one
+        for (Entry backup : merge(recorded, unrecorded)) {
+            if ((isCorrupt(backup) ? later : laterClean) >= count) {
+                (isReplaced(backup, own) ? expired : kept).add(backup);
             }
-            Set<Long> ids = memberIds(file);
-            if (ids.isEmpty() || !cluster.containsAll(ids)) {
-                foreign.add(file);
-                shared |= !ids.isEmpty();
-            } else if (BackupName.isFuture(millisOf(file), nowMillis)) {
-                future.add(file);
-            } else if (++own > count) {
-                if (isSuperseded(file, old -> content.supersedes(old) && !lost.test(old.revision()))) {
-                    Files.deleteIfExists(file);
-                } else {
-                    valuable.add(file);
-                }
+            later++;
+            laterClean += isCorrupt(backup) ? 0 : 1;
+        }
+        return new Plan(own, expired, kept);
+    }
+
+    private boolean isOwn(Entry backup, List<Entry> all) {
+        BackupOrigin origin = Objects.requireNonNull(backup.origin());
+        return origin.scheduled()
+                && (isOfHistory(backup)
+                        || (history.inherits(idOf(backup), known(backup).position())
+                                && origin.owner().matches(owner)
+                                && all.stream().noneMatch(other -> idOf(other) == idOf(backup) && isSince(other))));
+    }
+
+    /** Returns whether another history wrote a backup after this one began. An idle log shows that only by the time. */
+    private boolean isSince(Entry backup) {
+        BackupOrigin origin = Objects.requireNonNull(backup.origin());
+        return origin.scheduled()
+                && (!history.follows(idOf(backup), known(backup).position()) || origin.millis() > history.millis());
+    }
+
+    /** Returns the recent backups of clusters that run beside this one with its token and addresses. */
+    List<Entry> rivals(List<Entry> all, long recentMillis) {
+        return all.stream()
+                .filter(backup -> {
+                    BackupOrigin origin = backup.origin();
+                    return origin != null
+                            && origin.scheduled()
+                            && !isOfHistory(backup)
+                            && origin.owner().matches(owner)
+                            && origin.millis() > Math.max(history.millis(), nowMillis - recentMillis)
+                            && !isFuture(backup);
+                })
+                .toList();
+    }
+
+    /** Merges two orders by time, since releases take turns during a rolling upgrade. */
+    private static List<Entry> merge(List<Entry> recorded, List<Entry> unrecorded) {
+        List<Entry> merged = new ArrayList<>();
+        Deque<Entry> rest = new ArrayDeque<>(unrecorded);
+        for (Entry backup : recorded) {
+            while (!rest.isEmpty() && rest.getFirst().name().compareTo(backup.name()) > 0) {
+                merged.add(rest.removeFirst());
             }
+            merged.add(backup);
         }
-        kept.keySet().retainAll(valuable);
-        warn(foreign, "ignoring backups that belong to another cluster or cannot be read");
-        warn(future, "ignoring backups with a time in the future; check the clocks");
-        warn(
-                valuable,
-                "keeping old backups: the new one has a lower revision or the alarm CORRUPT, or a recovery has lost writes of these");
-        return shared;
+        merged.addAll(rest);
+        return merged;
     }
 
-    private static void warn(List<Path> files, String message) {
-        if (!files.isEmpty()) {
-            LOG.atWarn()
-                    .addKeyValue("count", files.size())
-                    .addKeyValue("newest", files.get(0))
-                    .log(message);
-        }
+    /** Returns whether the latest backup, which always stays, has the writes of an old one. */
+    private boolean isReplaced(Entry old, List<Entry> own) {
+        Entry latest = own.stream()
+                .filter(backup -> isCorrupt(old) || !isCorrupt(backup))
+                .findFirst()
+                .orElseThrow();
+        return !latest.equals(old)
+                && (old.origin() != null
+                        || (known(latest).content().reaches(known(old).content())
+                                && !lost.test(known(old).revision())));
     }
 
-    /** Returns the files that are named like backups. */
-    static List<Path> newestFirst(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> millisOf(file) >= 0 && Files.isRegularFile(file))
-                    .sorted(Comparator.comparingLong(BackupRetention::millisOf).reversed())
-                    .toList();
-        }
+    private boolean isOfHistory(Entry backup) {
+        return idOf(backup) == history.id();
     }
 
-    private static long millisOf(Path file) {
-        return BackupName.millisOf(String.valueOf(file.getFileName()));
+    private boolean isFuture(Entry backup) {
+        return BackupName.isFuture(BackupName.millisOf(backup.name()), nowMillis);
     }
 
-    /** Returns the members in a backup; none if it cannot be read. */
-    private Set<Long> memberIds(Path backup) {
-        try (SnapshotFile file = format.openUnverified(backup)) {
-            return BackupContent.memberIds(file);
-        } catch (RuntimeException e) { // any file may have such a name, so the decoding of its rows may fail too
-            return Set.of();
-        }
+    static boolean isCorrupt(Entry backup) {
+        return known(backup).content().corrupt();
     }
 
-    private boolean isSuperseded(Path backup, Predicate<BackupContent> test) {
-        BackupContent known = kept.get(backup);
-        if (known != null && !test.test(known)) {
-            return false;
-        }
-        try (SnapshotFile file = format.openUnverified(backup)) {
-            BackupContent content = BackupContent.of(file);
-            kept.put(backup, content);
-            return test.test(content);
-        } catch (RuntimeException e) {
-            LOG.atWarn()
-                    .addKeyValue("path", backup)
-                    .addKeyValue("error", FailureText.of(e))
-                    .log("cannot read a backup");
-            return false;
-        }
+    static long idOf(Entry backup) {
+        return backup.known() == null ? 0 : known(backup).historyId();
+    }
+
+    private static KnownSnapshot known(Entry backup) {
+        return Objects.requireNonNull(backup.known());
     }
 }

@@ -2,15 +2,9 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.SnapshotFile;
-import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.server.backup.BackupCatalog.Entry;
 import java.io.IOException;
-import java.nio.file.AccessMode;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /** Looks for backups that an empty cluster would supersede. */
@@ -19,19 +13,19 @@ public final class ExistingBackups {
     private ExistingBackups() {}
 
     /**
-     * Describes the newest backup that has a member at one of these peer URLs, whatever their scheme. A backup or a
-     * directory that cannot be read counts too. Blocks.
+     * Describes the newest backup that shares a peer address with the seeds. A backup or a location that cannot be read
+     * counts too. Blocks.
      *
      * @return a phrase that begins with a verb; empty if there is no such backup
      */
-    public static String describe(Path folder, SnapshotFormat format, Collection<String> peerUrls) {
-        Path reading = folder;
+    public static String describe(BackupStore store, BackupOwner seeds) {
+        BackupCatalog catalog = new BackupCatalog(store);
+        String reading = store.locate("");
         try {
-            checkReadable(folder);
-            for (Path backup : BackupRetention.newestFirst(folder)) {
-                reading = backup;
-                if (belongs(backup, format, peerUrls)) {
-                    return "has the backup " + backup;
+            for (Entry backup : catalog.list()) {
+                reading = store.locate(backup.name());
+                if (belongs(catalog, backup, seeds)) {
+                    return "has the backup " + reading;
                 }
             }
             return "";
@@ -40,20 +34,13 @@ public final class ExistingBackups {
         }
     }
 
-    static void checkReadable(Path folder) throws IOException {
-        if (!Files.notExists(folder)) {
-            folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.EXECUTE);
+    static boolean belongs(BackupCatalog catalog, Entry backup, BackupOwner seeds) {
+        BackupOrigin origin = backup.origin();
+        if (origin != null) {
+            return seeds.sharesAddress(origin.owner().peerUrls());
         }
-    }
-
-    static boolean belongs(Path backup, SnapshotFormat format, Collection<String> peerUrls) {
-        Set<String> addresses = peerUrls.stream().map(ExistingBackups::address).collect(Collectors.toSet());
-        try (SnapshotFile file = format.openUnverified(backup)) {
-            return BackupContent.peerUrls(file).stream().anyMatch(url -> addresses.contains(address(url)));
+        try (SnapshotFile file = catalog.store.open(backup.name(), false)) {
+            return seeds.sharesAddress(BackupContent.peerUrls(file));
         }
-    }
-
-    private static String address(String url) {
-        return url.substring(url.indexOf(':') + 1);
     }
 }

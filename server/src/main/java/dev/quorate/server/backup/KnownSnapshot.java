@@ -4,19 +4,24 @@ package dev.quorate.server.backup;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.server.node.Position;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot file on the disk of one instance, as the other instances learn of it. Immutable.
+ * A snapshot file, as its record stores it and as the seeds report it to each other. Immutable.
  *
- * @param revision 0 for a file that only must not be lost to an empty cluster
- * @param memberIds the current and the removed members. A snapshot has all those of the earlier ones of its history
+ * @param content has the revision 0 for a file that only must not be lost to an empty cluster
+ * @param origin null for a file without a record: of an earlier release, of etcd, or of {@code snapshot save}
  */
 @API(status = API.Status.INTERNAL)
-public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> memberIds) {
+public record KnownSnapshot(
+        String path,
+        Kind kind,
+        BackupContent content,
+        @Nullable BackupOrigin origin) {
     /** What a file means for a bootstrap. The order is stored. */
     public enum Kind {
         /** It is not restored, and a bootstrap must not lose its data. */
@@ -29,39 +34,70 @@ public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> mem
         MISSING
     }
 
-    /** Reads all keys of a file. */
-    public static KnownSnapshot of(String path, Kind kind, SnapshotFile file) {
-        return new KnownSnapshot(path, kind, BackupContent.of(file).revision(), BackupContent.memberIds(file));
+    static KnownSnapshot withoutContent(String path, Kind kind) {
+        return new KnownSnapshot(path, kind, BackupContent.NONE, null);
+    }
+
+    KnownSnapshot at(String otherPath, Kind otherKind) {
+        return new KnownSnapshot(otherPath, otherKind, content, origin);
+    }
+
+    public long revision() {
+        return content.revision();
+    }
+
+    Position position() {
+        return content.position();
+    }
+
+    /** Returns 0 for a file without a record. */
+    long historyId() {
+        return origin == null ? 0 : origin.history().id();
+    }
+
+    /** Returns the history of a cluster that is restored from this file. */
+    public BackupHistory restoredHistory() {
+        return origin == null ? BackupHistory.NONE : origin.history().forkedAt(position());
     }
 
     public boolean isRestorable() {
         return kind == Kind.NAMED || kind == Kind.BACKUP;
     }
 
-    /**
-     * Returns whether this file continues the history of another one. The two sides of a split brain admit different
-     * members.
-     */
-    public boolean supersedes(KnownSnapshot other) {
-        return other.revision == 0 || (revision >= other.revision && memberIds.containsAll(other.memberIds));
+    /** Returns whether this file is as late as another one, or later. No clock decides that. */
+    boolean supersedes(KnownSnapshot other) {
+        if (origin == null || other.origin == null) {
+            return content.supersedes(other.content);
+        }
+        return historyId() == other.historyId()
+                ? position().compareTo(other.position()) >= 0
+                : origin.history().follows(other.historyId(), other.position());
     }
 
     /** Returns a phrase that begins with a verb. */
     public String describe() {
         if (kind == Kind.MISSING) {
             return "does not find its initial-snapshot " + path;
+        } else if (revision() == 0) {
+            return "has the file " + path + ", which has other peer URLs, no name of a backup, or the alarm CORRUPT";
         }
-        return "has the " + (revision == 0 ? "file " : "snapshot ") + path
-                + (revision == 0
-                        ? ", which has other peer URLs, no name of a backup, or the alarm CORRUPT"
-                        : " of revision " + revision);
+        return "has the snapshot " + path + " of revision " + revision()
+                + (origin == null
+                        ? ""
+                        : " at index " + position().index() + " of history " + Long.toHexString(historyId()));
     }
 
     public Bytes encode() {
         ProtoWriter out =
-                new ProtoWriter().string(1, path).varint(2, kind.ordinal()).varint(3, revision);
-        memberIds.stream().sorted().forEach(id -> out.varintAlways(4, id));
-        return out.toBytes();
+                new ProtoWriter().string(1, path).varint(2, kind.ordinal()).varint(3, revision());
+        content.memberIds().stream().sorted().forEach(id -> out.varintAlways(4, id));
+        content.currentIds().stream().sorted().forEach(id -> out.varintAlways(5, id));
+        return out.varint(6, position().term())
+                .varint(7, position().index())
+                .bool(8, content.corrupt())
+                .bytes(9, content.checksum())
+                .bytes(10, origin == null ? Bytes.EMPTY : origin.encode())
+                .toBytes();
     }
 
     /** Throws an unchecked exception if the bytes are malformed. */
@@ -70,16 +106,32 @@ public record KnownSnapshot(String path, Kind kind, long revision, Set<Long> mem
         Kind kind = Kind.PROTECTED;
         long revision = 0;
         Set<Long> ids = new TreeSet<>();
+        Set<Long> current = new TreeSet<>();
+        long term = 0;
+        long index = 0;
+        boolean corrupt = false;
+        Bytes checksum = Bytes.EMPTY;
+        @Nullable BackupOrigin origin = null;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> path = in.string();
                 case 2 -> kind = kindOf(in.varint());
                 case 3 -> revision = in.varint();
                 case 4 -> ids.add(in.varint());
+                case 5 -> current.add(in.varint());
+                case 6 -> term = in.varint();
+                case 7 -> index = in.varint();
+                case 8 -> corrupt = in.bool();
+                case 9 -> checksum = in.bytes();
+                case 10 -> origin = BackupOrigin.decode(in.bytes());
                 default -> in.skip();
             }
         }
-        return new KnownSnapshot(path, kind, revision, ids);
+        return new KnownSnapshot(
+                path,
+                kind,
+                new BackupContent(revision, new Position(term, index), corrupt, ids, current, checksum),
+                origin);
     }
 
     /** A kind of a later release is not restored. */

@@ -21,6 +21,8 @@ import dev.quorate.server.autopilot.LocalInstance;
 import dev.quorate.server.autopilot.MemberAutopilot;
 import dev.quorate.server.autopilot.RepairSteps;
 import dev.quorate.server.autopilot.SeedCalls;
+import dev.quorate.server.backup.BackupFolder;
+import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.ExistingBackups;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
@@ -150,8 +152,7 @@ final class AutopilotSetup {
     }
 
     private KnownData knownData(SeedCalls calls, @Nullable SnapshotFormat format) {
-        List<String> urls =
-                config.seeds().members().values().stream().flatMap(List::stream).toList();
+        BackupOwner owner = BackupOwner.ofSeeds(config);
         Path backups = config.maintenance().backup().folder().orElse(null);
         Path initial = config.cluster().autopilot().initialSnapshot().orElse(null);
         if (format == null && initial != null) {
@@ -160,8 +161,10 @@ final class AutopilotSetup {
         }
         return new KnownData(
                 calls,
-                () -> format == null || backups == null ? "" : ExistingBackups.describe(backups, format, urls),
-                format == null || initial == null ? null : new InitialSnapshots(initial, backups, format, urls)::find);
+                () -> format == null || backups == null
+                        ? ""
+                        : ExistingBackups.describe(new BackupFolder(backups, format), owner),
+                format == null || initial == null ? null : new InitialSnapshots(initial, backups, format, owner)::find);
     }
 
     /** Thread-safe. */

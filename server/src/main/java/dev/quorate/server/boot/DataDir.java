@@ -8,6 +8,7 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.ConvertedStore;
 import dev.quorate.server.datadir.FileLocks;
@@ -39,6 +40,7 @@ import org.slf4j.Logger;
  * DATA/member/snap/         Raft snapshots (membership), and the store of the engine bbolt, "db": as in etcd
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/key-index     the saved key index of a large store
+ * DATA/member/history       the id under which the log is backed up
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@link LostDataGuard}
  * DATA/member/LOCK          locked while a process runs on it
@@ -216,6 +218,11 @@ public final class DataDir implements AutoCloseable {
 
     Path splitBrainMark() {
         return member.resolve("split-brain");
+    }
+
+    /** Reads the history under which the log is backed up. */
+    public HistoryFile history() {
+        return new HistoryFile(member);
     }
 
     /** Returns the file of the saved key index. */

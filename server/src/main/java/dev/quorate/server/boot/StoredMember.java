@@ -213,7 +213,7 @@ record StoredMember(
     }
 
     /** With the autopilot, a forced recovery has replaced the log before the member starts. */
-    private boolean forcesAsEtcd() {
+    boolean forcesAsEtcd() {
         return config.cluster().forceNew() && !config.cluster().autopilot().enabled();
     }
 

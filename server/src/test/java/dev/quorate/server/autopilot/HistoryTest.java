@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.History.Fork;
-import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.node.Position;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

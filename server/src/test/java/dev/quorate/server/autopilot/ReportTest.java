@@ -10,10 +10,15 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.server.autopilot.History.Fork;
-import dev.quorate.server.autopilot.History.Position;
 import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.backup.BackupContent;
+import dev.quorate.server.backup.BackupHistory;
+import dev.quorate.server.backup.BackupOrigin;
+import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.node.Position;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +30,15 @@ final class ReportTest {
     private static final Member OTHER = new Member(-2, "b", List.of("https://b:1"), List.of("https://b:2"), false);
     private static final History FORKED =
             new History(7, List.of(new Fork(6, 10, new Position(2, 12))), new Position(3, 20), 5);
-    private static final KnownSnapshot SNAPSHOT =
-            new KnownSnapshot("/a.db", KnownSnapshot.Kind.NAMED, 7, Set.of(1L, -1L));
+    private static final KnownSnapshot SNAPSHOT = new KnownSnapshot(
+            "/a.db",
+            KnownSnapshot.Kind.NAMED,
+            new BackupContent(7, new Position(2, 9), false, Set.of(1L, -1L), Set.of(1L), Bytes.utf8("hash")),
+            new BackupOrigin(
+                    new BackupHistory(3, 4, Map.of(1L, new Position(1, 5)), Map.of(2L, new Position(1, 6))),
+                    BackupOwner.of("token", List.of("http://a:2380")),
+                    8,
+                    true));
     private static final Instance EMPTY =
             new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false, Repair.NONE);
     private static final Instance FULL = new Instance(

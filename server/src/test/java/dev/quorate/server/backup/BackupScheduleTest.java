@@ -4,12 +4,16 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.server.backup.HistoryExchange.Status;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.runtime.CountedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +43,9 @@ class BackupScheduleTest {
     private static final String ROWS = TextSnapshots.rows(List.of(1L, 2L, 3L), List.of(), 5, false, false);
     private static final Duration INTERVAL = Duration.ofHours(6);
 
+    private static final BackupOwner OWNER = BackupOwner.of("token", List.of(TextSnapshots.peerUrl(1)));
+    private static final BackupHistory HISTORY = new BackupHistory(7, 0, Map.of(), Map.of());
+
     @TempDir
     Path work;
 
@@ -48,8 +55,9 @@ class BackupScheduleTest {
     private Runnable duringWrite = () -> {};
     private String content = "good";
     private final CountedMetrics metrics = new CountedMetrics();
-    private final Map<Long, BackupSchedule.Status> peers = new HashMap<>();
+    private final Map<Long, Status> peers = new HashMap<>();
     private final Map<String, PeerCalls.Handler> handlers = new HashMap<>();
+    private final HistoryFile history = new HistoryFile(null);
     private @Nullable BackupSchedule schedule;
 
     private final class Cluster implements BackedUpCluster {
@@ -69,8 +77,18 @@ class BackupScheduleTest {
         }
 
         @Override
-        public boolean isLeader() {
-            return leader;
+        public long leaderId() {
+            return leader ? 1 : 2;
+        }
+
+        @Override
+        public Position position() {
+            return new Position(1, 5);
+        }
+
+        @Override
+        public BackupOwner owner() {
+            return OWNER;
         }
 
         @Override
@@ -100,9 +118,9 @@ class BackupScheduleTest {
     private final class Calls implements PeerCalls {
         @Override
         public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
-            BackupSchedule.Status status = peers.get(memberId);
-            return status != null && name.equals(BackupSchedule.CALL)
-                    ? CompletableFuture.completedFuture(status.encode())
+            Status status = peers.get(memberId);
+            return status != null && name.equals(HistoryExchange.CALL)
+                    ? CompletableFuture.completedFuture(status.encode().toBytes())
                     : CompletableFuture.failedFuture(
                             new PeerCallException(PeerCallException.Reason.NOT_HANDLED, "404 page not found"));
         }
@@ -126,11 +144,12 @@ class BackupScheduleTest {
                 return now.toEpochMilli();
             }
         };
+        history.set(HISTORY);
         schedule = new BackupSchedule(
                 new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2),
                 new Cluster(),
-                new Calls(),
-                new TextSnapshots(),
+                new BackupFolder(work.resolve("backups"), new TextSnapshots(), 1, () -> 0),
+                new HistoryExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9),
                 new BackupSchedule.Platform(clock, metrics, Runnable::run, TimeUnit.SECONDS.toNanos(1)));
     }
 
@@ -153,10 +172,24 @@ class BackupScheduleTest {
         }
         try (Stream<Path> files = Files.list(work.resolve("backups"))) {
             return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> !name.startsWith("."))
                     .sorted()
                     .toList();
         } catch (IOException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    private static Status status(long lastMillis, boolean running) {
+        return new Status(lastMillis, running, HISTORY, BackupHistory.NONE);
+    }
+
+    private void addBackup(String name, @Nullable BackupHistory writer) throws IOException {
+        Path file = Files.writeString(
+                Files.createDirectories(work.resolve("backups")).resolve(name), ROWS + "good");
+        if (writer != null) {
+            BackupCatalog.beside(file, new TextSnapshots())
+                    .addRecord(name, new BackupOrigin(writer, OWNER, BackupName.millisOf(name), true));
         }
     }
 
@@ -218,7 +251,7 @@ class BackupScheduleTest {
         assertThat(metrics.value(metric)).as("from its directory").isEqualTo(written);
 
         create();
-        peers.put(2L, new BackupSchedule.Status(now.toEpochMilli(), false));
+        peers.put(2L, status(now.toEpochMilli(), false));
         double ofPeer = now.toEpochMilli() / 1e3;
         pass(Duration.ZERO);
         assertThat(metrics.value(metric)).as("from another member").isEqualTo(ofPeer);
@@ -257,18 +290,19 @@ class BackupScheduleTest {
     }
 
     @Test
-    void keepsBackupsWithWritesThatARecoveryHasLost() {
+    void keepsFilesWithoutARecordWhoseWritesARecoveryHasLost() throws IOException {
+        addBackup(OTHER, null);
         leader = true;
         recovered = true;
         for (int i = 0; i < 4; i++) {
             pass(INTERVAL);
         }
-        assertThat(files()).hasSize(4);
+        assertThat(files()).hasSize(3).contains(OTHER);
     }
 
     @Test
     void aNewLeaderContinuesTheScheduleOfThePreviousOne() throws IOException {
-        peers.put(2L, new BackupSchedule.Status(now.minus(Duration.ofHours(5)).toEpochMilli(), false));
+        peers.put(2L, status(now.minus(Duration.ofHours(5)).toEpochMilli(), false));
         leader = true;
         pass(Duration.ZERO);
         assertThat(files()).isEmpty();
@@ -277,7 +311,7 @@ class BackupScheduleTest {
 
         leader = false;
         pass(INTERVAL);
-        Files.writeString(work.resolve("backups/backup-2026-05-01T13-00-00Z.db"), ROWS + "good"); // a shared directory
+        addBackup("backup-2026-05-01T13-00-00Z.db", HISTORY); // a shared directory
         leader = true;
         pass(Duration.ZERO);
         assertThat(files()).hasSize(2);
@@ -285,11 +319,11 @@ class BackupScheduleTest {
 
     @Test
     void waitsWhileAnotherMemberStillWrites() {
-        peers.put(3L, new BackupSchedule.Status(0, true));
+        peers.put(3L, status(0, true));
         leader = true;
         pass(Duration.ofMinutes(1));
         assertThat(files()).isEmpty();
-        peers.put(3L, new BackupSchedule.Status(0, false));
+        peers.put(3L, status(0, false));
         pass(Duration.ofMinutes(1));
         assertThat(files()).hasSize(1);
     }
@@ -327,15 +361,50 @@ class BackupScheduleTest {
 
     @Test
     void reportsItsLastBackupToOtherMembers() throws IOException {
-        Files.writeString(Files.createDirectories(work.resolve("backups")).resolve(OTHER), ROWS + "good");
-        BackupSchedule.Status status =
-                BackupSchedule.Status.decode(Objects.requireNonNull(handlers.get(BackupSchedule.CALL))
-                        .answer(Bytes.EMPTY)
-                        .toCompletableFuture()
-                        .join());
-        assertThat(status)
-                .isEqualTo(new BackupSchedule.Status(
-                        Instant.parse("2026-05-01T05:30:00Z").toEpochMilli(), false));
+        addBackup(OTHER, HISTORY);
+        Status status = Status.decode(Objects.requireNonNull(handlers.get(HistoryExchange.CALL))
+                .answer(Bytes.EMPTY)
+                .toCompletableFuture()
+                .join());
+        assertThat(status.lastMillis())
+                .isEqualTo(Instant.parse("2026-05-01T05:30:00Z").toEpochMilli());
+        assertThat(status.running()).isFalse();
+    }
+
+    @Test
+    void adoptsAHistoryOnlyFromItsLeader() {
+        BackupHistory next = new BackupHistory(8, 0, Map.of(HISTORY.id(), new Position(1, 5)), Map.of());
+        for (long caller : List.of(3L, 2L)) {
+            assertThat(history.get()).isEqualTo(HISTORY);
+            Objects.requireNonNull(handlers.get(HistoryExchange.CALL))
+                    .answer(new ProtoWriter()
+                            .varint(1, caller)
+                            .bytes(2, next.encode())
+                            .toBytes())
+                    .toCompletableFuture()
+                    .join();
+        }
+        assertThat(history.get()).isEqualTo(next);
+    }
+
+    @Test
+    void reportsAnotherLiveClusterWithItsTokenAndAddresses() throws IOException {
+        leader = true;
+        addBackup(OTHER, new BackupHistory(8, 0, Map.of(), Map.of()));
+        pass(Duration.ZERO);
+        assertThat(files()).hasSize(2);
+        assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);
+        pass(INTERVAL.multipliedBy(2));
+        assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
+    void deletesTheRecordOfABackupThatWasMovedAway() throws IOException {
+        leader = true;
+        addBackup(OTHER, HISTORY);
+        Files.delete(work.resolve("backups").resolve(OTHER));
+        pass(Duration.ZERO);
+        assertThat(work.resolve("backups").resolve(BackupName.recordOf(OTHER))).doesNotExist();
     }
 
     @Test

@@ -4,12 +4,16 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
+import dev.quorate.server.node.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InitialSnapshotsTest {
     private static final long OWN = 1;
     private static final long FOREIGN = 2;
-    private static final List<String> URLS = List.of(TextSnapshots.peerUrl(OWN));
+    private static final BackupOwner SEEDS = BackupOwner.of("token", List.of(TextSnapshots.peerUrl(OWN)));
 
     @TempDir
     Path folder;
@@ -36,11 +40,18 @@ class InitialSnapshotsTest {
     }
 
     private static List<KnownSnapshot> find(Path setting) {
-        return new InitialSnapshots(setting, null, new TextSnapshots(), URLS).find();
+        return new InitialSnapshots(setting, null, new TextSnapshots(), SEEDS).find();
     }
 
     private static KnownSnapshot known(Path file, Kind kind, long revision, Long... members) {
-        return new KnownSnapshot(file.toString(), kind, revision, Set.of(members));
+        Set<Long> current = revision == 0 ? Set.of() : Set.of(members[0]);
+        Set<Long> all = revision == 0 ? Set.of() : Set.of(members);
+        Bytes checksum = revision == 0 ? Bytes.EMPTY : Bytes.utf8("good");
+        return new KnownSnapshot(
+                file.toString(),
+                kind,
+                new BackupContent(revision, Position.START, false, all, current, checksum),
+                null);
     }
 
     @Test
@@ -80,7 +91,10 @@ class InitialSnapshotsTest {
     void restoresABackupWithTheAlarmCorruptOnlyIfItIsNamed() throws IOException {
         Path alarmed = backup(2, OWN, 9, true, "good");
         assertThat(find(folder)).containsExactly(known(alarmed, Kind.PROTECTED, 0, OWN));
-        assertThat(find(alarmed)).containsExactly(known(alarmed, Kind.NAMED, 9, OWN));
+        assertThat(find(alarmed))
+                .singleElement()
+                .matches(KnownSnapshot::isRestorable)
+                .returns(9L, KnownSnapshot::revision);
 
         Path sound = backup(1, 5);
         assertThat(find(folder)).containsExactly(known(sound, Kind.BACKUP, 5, OWN));
@@ -118,17 +132,62 @@ class InitialSnapshotsTest {
         backup(1, 3);
         Path corrupt = backup(2, OWN, 5, false, "bad");
         Path latest = backup(3, 9);
-        InitialSnapshots snapshots = new InitialSnapshots(folder, null, new TextSnapshots(), URLS);
+        InitialSnapshots snapshots = new InitialSnapshots(folder, null, new TextSnapshots(), SEEDS);
         assertThat(snapshots.find()).containsExactly(known(latest, Kind.BACKUP, 9, OWN));
 
         Files.delete(latest);
         assertThatThrownBy(snapshots::find).hasMessageContaining(corrupt + " is no intact snapshot");
     }
 
+    private Path recorded(int day, long index) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("backup-2026-05-0" + day + "T06-00-00Z.db"),
+                TextSnapshots.rows(Map.of(OWN, "http://old:1"), List.of(), 5, new Position(2, index), false) + index
+                        + " good");
+        BackupCatalog.beside(file, new TextSnapshots())
+                .addRecord(
+                        String.valueOf(file.getFileName()),
+                        new BackupOrigin(new BackupHistory(7, 0, Map.of(), Map.of()), SEEDS, 0, true));
+        return file;
+    }
+
+    @Test
+    void ranksByTheLogIfOnlyUsersHaveChanged() throws IOException {
+        Path latest = recorded(1, 20);
+        recorded(2, 10);
+        assertThat(find(folder)).extracting(KnownSnapshot::path).containsExactly(latest.toString());
+    }
+
+    @Test
+    void failsOnAFileThatItsRecordDoesNotDescribe() throws IOException {
+        Files.move(recorded(1, 10), recorded(2, 20), StandardCopyOption.REPLACE_EXISTING);
+        assertThatThrownBy(() -> find(folder)).hasMessageContaining("not the file that its record describes");
+    }
+
+    @Test
+    void failsOnACorruptRecordUntilItIsDeleted() throws IOException {
+        Path older = backup(1, 3);
+        Path latest = backup(2, 5);
+        Path record = Files.writeString(folder.resolve("." + older.getFileName() + ".record"), "garbage");
+        assertThatThrownBy(() -> find(folder)).hasMessageContainingAll(record.toString(), "delete it");
+        assertThat(find(older)).containsExactly(known(older, Kind.NAMED, 3, OWN));
+        Files.delete(record);
+        assertThat(find(folder)).containsExactly(known(latest, Kind.BACKUP, 5, OWN));
+    }
+
+    @Test
+    void givesANamedCopyTheRecordOfItsOriginal() throws IOException {
+        Path copy = Files.copy(recorded(1, 10), folder.resolve("copy.db"));
+        List<KnownSnapshot> files = new InitialSnapshots(copy, folder, new TextSnapshots(), SEEDS).find();
+        assertThat(BackupChoice.among(files, SEEDS).snapshot())
+                .returns(copy.toString(), KnownSnapshot::path)
+                .returns(7L, KnownSnapshot::historyId);
+    }
+
     @Test
     void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
         Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
-        InitialSnapshots snapshots = new InitialSnapshots(named, folder, new TextSnapshots(), URLS);
+        InitialSnapshots snapshots = new InitialSnapshots(named, folder, new TextSnapshots(), SEEDS);
         backup(2, 5);
         assertThat(snapshots.find()).containsExactly(known(named, Kind.NAMED, 5, OWN));
 

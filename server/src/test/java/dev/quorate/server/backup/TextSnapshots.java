@@ -16,18 +16,20 @@ import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.node.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
-/** Snapshot format with one line per row: bucket, key and value. The last line of a sound file is "good". */
+/** Snapshot format with one line per row: bucket, key and value. The last line of a sound file ends with "good". */
 final class TextSnapshots implements SnapshotFormat {
     /** Returns the rows of a store, without the last line. In a compacted store, no key has the revision. */
     static String rows(List<Long> members, List<Long> removed, long revision, boolean compacted, boolean corrupt) {
         StringBuilder text = new StringBuilder();
-        members.forEach(id -> text.append(row(Buckets.MEMBERS, MemberRecords.key(id), member(id))));
+        members.forEach(id -> text.append(row(Buckets.MEMBERS, MemberRecords.key(id), member(id, peerUrl(id)))));
         removed.forEach(id -> text.append(row(Buckets.MEMBERS_REMOVED, MemberRecords.key(id), Bytes.EMPTY)));
         text.append(
                 compacted
@@ -39,12 +41,25 @@ final class TextSnapshots implements SnapshotFormat {
         return text.toString();
     }
 
+    /** Returns the rows of a store that has applied an entry, with the peer URL of each member. */
+    static String rows(Map<Long, String> members, List<Long> removed, long revision, Position last, boolean corrupt) {
+        StringBuilder text = new StringBuilder(rows(List.of(), removed, revision, last.index() % 4 == 0, corrupt));
+        members.forEach((id, url) -> text.append(row(Buckets.MEMBERS, MemberRecords.key(id), member(id, url))));
+        return text
+                + row(Buckets.META, Buckets.TERM, Buckets.longBytes(last.term()))
+                + row(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(last.index()));
+    }
+
+    static byte[] bytes(String text) {
+        return Bytes.utf8(text).toArray();
+    }
+
     static String peerUrl(long id) {
         return "http://m" + id + ".invalid:2380";
     }
 
-    private static Bytes member(long id) {
-        return MemberRecords.encode(new Member(id, "m" + id, List.of(peerUrl(id)), List.of(), false));
+    private static Bytes member(long id, String url) {
+        return MemberRecords.encode(new Member(id, "m" + id, List.of(url), List.of(), false));
     }
 
     private static String row(Bucket bucket, Bytes key, Bytes value) {
@@ -73,7 +88,7 @@ final class TextSnapshots implements SnapshotFormat {
     private record TextFile(List<String> lines) implements SnapshotFile {
         @Override
         public long sizeBytes() {
-            return String.join("\n", lines).length();
+            return String.join("\n", lines).lastIndexOf('\n') + 1;
         }
 
         @Override
@@ -83,7 +98,7 @@ final class TextSnapshots implements SnapshotFormat {
 
         @Override
         public void verifyHash() {
-            if (!lines.get(lines.size() - 1).equals("good")) {
+            if (!lines.get(lines.size() - 1).endsWith("good")) {
                 throw new SnapshotException("expected sha256 [1], got [2]", null);
             }
         }

@@ -36,6 +36,8 @@ import dev.quorate.server.autopilot.Repair;
 import dev.quorate.server.autopilot.RepairSteps;
 import dev.quorate.server.autopilot.Report;
 import dev.quorate.server.autopilot.SeedCalls;
+import dev.quorate.server.backup.BackupOwner;
+import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
@@ -120,12 +122,12 @@ final class InstanceProcess extends SimulatedProcess {
         pilot = self::onFailure;
         SeedCalls seeds = new SeedCalls(
                 self, this::ask, new Actions(new ProblemGauges(), null), pod.clock, timer, text -> awaited = text);
-        List<String> urls =
-                pod.seeds.members().values().stream().flatMap(List::stream).toList();
         KnownData known = new KnownData(
                 seeds,
                 () -> pod.backups.isEmpty() ? "" : "has a backup",
-                pod.restores ? new InitialSnapshots(pod.backupFolder, null, FORMAT, urls)::find : null);
+                pod.restores
+                        ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config))::find
+                        : null);
         RepairSteps repair = new RepairSteps(seeds, FORMAT);
         repair.run();
         join(seeds, known, repair);
@@ -459,6 +461,12 @@ final class InstanceProcess extends SimulatedProcess {
             change(() -> directory.export =
                     Backup.write(file, image, rules.cluster(data.clusterId()), rules.recovery.writesIn(data)));
             return file;
+        }
+
+        /** The backups of this simulation have no records; {@code BackupModel} covers those. */
+        @Override
+        public HistoryFile backupHistory() {
+            return new HistoryFile(null);
         }
 
         @Override

@@ -168,6 +168,17 @@ public final class DurableFiles {
         return totalBytes(directory) > 0 ? directory.toFile().getUsableSpace() : Long.MAX_VALUE;
     }
 
+    /** Returns whether two directories share their space, also through different mounts. In doubt, they do. */
+    public static boolean isSameFileSystem(Path one, Path other) {
+        try {
+            return one.getFileSystem().supportedFileAttributeViews().contains("unix")
+                    ? Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))
+                    : Files.getFileStore(one).equals(Files.getFileStore(other));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     /** Creates a hard link. Returns false if the file system refuses it. */
     private static boolean link(Path source, Path target) throws IOException {
         try {

@@ -63,7 +63,7 @@ class LimitedFileSystemIT {
                         "snapshot",
                         "restore",
                         list(backups).stream()
-                                .filter(file -> !file.endsWith(".part"))
+                                .filter(file -> file.endsWith(".db"))
                                 .findFirst()
                                 .orElseThrow(),
                         "--data-dir=" + second.resolve("data"),

@@ -10,13 +10,18 @@ import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,5 +81,66 @@ class SharedBackupFolderTest {
         }
         assertThat(superseded).doesNotExist();
         assertThat(new Path[] {foreign, future, good, text}).allMatch(Files::exists);
+    }
+
+    /** Runs a cluster of one, with a retention of one, until it has written a backup, and returns that. */
+    private Path backUp(String data, String... settings) throws IOException {
+        Map<String, String> all = new HashMap<>(Map.of(
+                "backup-dir", folder.toString(),
+                "backup-retention", "1",
+                "heartbeat-interval", "20",
+                "election-timeout", "200"));
+        Stream.of(settings).map(setting -> setting.split("=")).forEach(parts -> all.put(parts[0], parts[1]));
+        List<Path> before = records();
+        try (EmbeddedMember member =
+                EmbeddedMember.on(folder.resolve(data)).settings(all).start()) {
+            member.kv().put(PutRequest.of(Bytes.utf8(data), Bytes.EMPTY)).join();
+            Conditions.await("a backup of " + data, () -> !before.containsAll(records()));
+            Conditions.await(
+                    "the retention",
+                    () -> Thread.getAllStackTraces().keySet().stream()
+                            .noneMatch(thread -> thread.getName().equals("quorate-backup")));
+        }
+        return records().stream()
+                .filter(file -> !before.contains(file))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the backups that have a record. */
+    private List<Path> records() {
+        return Stream.of(folder.toFile().list())
+                .filter(name -> name.endsWith(".record"))
+                .map(name -> folder.resolve(name.substring(1, name.lastIndexOf('.'))))
+                .toList();
+    }
+
+    @Test
+    void aRestoreDrillNeitherCountsNorDeletesTheBackupsOfProduction() throws IOException {
+        Path production = backUp("production", "autopilot=true");
+        Path drill = backUp(
+                "drill",
+                "autopilot=true",
+                "initial-snapshot=" + production,
+                "initial-cluster-token=drill",
+                "initial-advertise-peer-urls=http://localhost:2390");
+        assertThat(records()).containsExactlyInAnyOrder(production, drill);
+
+        Path restored = backUp("restored", "autopilot=true", "initial-snapshot=" + folder);
+        assertThat(records()).containsExactlyInAnyOrder(restored, drill);
+    }
+
+    @Test
+    void eachRestoreAndEachForcedClusterBeginsAHistoryWithoutTheAutopilot() throws IOException {
+        Path first = backUp("first");
+        Path forced = backUp("first", "force-new-cluster=true");
+        assertThat(records()).containsExactly(forced).doesNotContain(first);
+
+        SnapshotRestore.of(forced, folder.resolve("restored")).run();
+        Path restored = backUp("restored");
+        assertThat(records()).containsExactly(restored);
+
+        Path moved = backUp("restored", "initial-advertise-peer-urls=http://localhost:2390");
+        assertThat(records()).containsExactlyInAnyOrder(restored, moved);
     }
 }

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.ProtoWriter;
+import java.util.HashSet;
+import java.util.Set;
+import org.apiguardian.api.API;
+
+/**
+ * The cluster that wrote a snapshot. The snapshot's own rows cannot show that, because a restore inherits them.
+ *
+ * @param millis time by the clock of the writer
+ * @param scheduled false for a snapshot of {@code quoratectl recover}
+ */
+@API(status = API.Status.INTERNAL)
+public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled) {
+    Bytes encode() {
+        ProtoWriter out = new ProtoWriter()
+                .bytes(1, history.encode())
+                .varint(2, owner.tokenHash())
+                .varint(4, millis)
+                .bool(5, scheduled);
+        owner.peerUrls().stream().sorted().forEach(url -> out.stringAlways(3, url));
+        return out.toBytes();
+    }
+
+    static BackupOrigin decode(Bytes bytes) {
+        BackupHistory history = BackupHistory.NONE;
+        long tokenHash = 0;
+        Set<String> urls = new HashSet<>();
+        long millis = 0;
+        boolean scheduled = false;
+        for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
+            switch (in.field()) {
+                case 1 -> history = BackupHistory.decode(in.bytes());
+                case 2 -> tokenHash = in.varint();
+                case 3 -> urls.add(in.string());
+                case 4 -> millis = in.varint();
+                case 5 -> scheduled = in.bool();
+                default -> in.skip();
+            }
+        }
+        return new BackupOrigin(history, new BackupOwner(tokenHash, urls), millis, scheduled);
+    }
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.BackupRetention.Plan;
+import dev.quorate.server.backup.BackupStore.Item;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+
+/** Carries out the {@link BackupRetention}, and reports the backups that stay. Blocks. Not thread-safe. */
+final class BackupPruner {
+    private static final Logger LOG = Logs.of(BackupPruner.class);
+    private static final int NAMES_MAX = 20;
+
+    private final BackupCatalog catalog;
+    private final long memberId;
+    private final Map<Item, Entry> unrecorded = new HashMap<>(); // so that each file's keys are read once
+    private Set<String> reported = Set.of();
+    private boolean refused;
+
+    BackupPruner(BackupCatalog catalog, long memberId) {
+        this.catalog = catalog;
+        this.memberId = memberId;
+    }
+
+    /**
+     * Deletes the backups that have expired.
+     *
+     * @param verified name of a backup that is known to be intact; empty for none
+     * @throws IOException if the backup that would replace them is corrupt
+     */
+    Plan prune(BackupRetention retention, List<Entry> listing, String verified) throws IOException {
+        unrecorded.keySet().retainAll(listing.stream().map(Entry::item).collect(Collectors.toSet()));
+        Plan plan = retention.plan(listing.stream().map(this::withContent).toList());
+        report(plan.kept());
+        Entry latest = plan.own().stream()
+                .filter(backup -> !BackupRetention.isCorrupt(backup))
+                .findFirst()
+                .orElse(null);
+        if (latest != null && !latest.name().equals(verified) && !plan.expired().isEmpty()) {
+            try {
+                catalog.verify(latest);
+            } catch (SnapshotException e) {
+                throw new IOException("no old backup is deleted, since " + names(List.of(latest)) + " is corrupt: "
+                        + FailureText.of(e) + ". Move it away");
+            }
+        }
+        delete(plan.expired(), retention.history().id());
+        return plan;
+    }
+
+    private Entry withContent(Entry backup) {
+        if (backup.lacksRecord() && !unrecorded.containsKey(backup.item())) {
+            try (SnapshotFile file = catalog.store.open(backup.name(), false)) {
+                KnownSnapshot known = BackupContent.currentIds(file).contains(memberId)
+                        ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
+                        : null;
+                unrecorded.put(backup.item(), new Entry(backup.item(), known, ""));
+            } catch (IOException | RuntimeException e) { // any file may have such a name
+                return backup;
+            }
+        }
+        return backup.lacksRecord() ? unrecorded.getOrDefault(backup.item(), backup) : backup;
+    }
+
+    /** A location may be immutable on purpose, so a refusal does not fail the backup. */
+    private void delete(List<Entry> expired, long historyId) {
+        IOException refusal = null;
+        for (Entry backup : expired) {
+            try {
+                catalog.delete(backup.name());
+            } catch (IOException e) {
+                refusal = e;
+            }
+        }
+        try {
+            catalog.deleteUnusedRecords(historyId);
+        } catch (IOException e) {
+            refusal = e;
+        }
+        if (refusal != null && !refused) {
+            LOG.atWarn()
+                    .addKeyValue("error", FailureText.of(refusal))
+                    .log("cannot delete an old backup, and retries after each backup; allow it, or delete it yourself");
+        }
+        refused = refusal != null;
+    }
+
+    /** Names each file once, and the files of another history only when it is first seen. */
+    private void report(List<Entry> kept) {
+        Set<String> known = new HashSet<>(reported);
+        List<Entry> news =
+                kept.stream().filter(backup -> !known.contains(groupOf(backup))).toList();
+        reported = kept.stream().map(BackupPruner::groupOf).collect(Collectors.toSet());
+        if (!news.isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("paths", names(news))
+                    .log("keeping backups until you delete them: they are of another cluster, have writes that this"
+                            + " cluster lacks, or cannot be read");
+        }
+    }
+
+    private static String groupOf(Entry backup) {
+        return backup.origin() == null ? backup.name() : Long.toHexString(BackupRetention.idOf(backup));
+    }
+
+    String names(List<Entry> backups) {
+        return backups.stream()
+                        .limit(NAMES_MAX)
+                        .map(backup -> catalog.store.locate(backup.name()))
+                        .collect(Collectors.joining(", "))
+                + (backups.size() > NAMES_MAX ? " and " + (backups.size() - NAMES_MAX) + " more" : "");
+    }
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Iterator;
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * A location of backups and their records: immutable objects with flat names. Several members and clusters may use one
+ * location at the same time. All methods block. Thread-safe, except that a member puts one object at a time.
+ */
+@API(status = API.Status.INTERNAL)
+public interface BackupStore {
+    /** An object in a listing. If it is replaced, its size or its time differs. */
+    record Item(String name, long bytes, long modifiedMillis) {}
+
+    /** Writes the bytes of an object, and does not close the stream. */
+    @FunctionalInterface
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Thrown when an object does not fit. */
+    final class FullException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public FullException(String message) {
+            super(message);
+        }
+    }
+
+    /** Creates the location if necessary, and checks that this process may write to it. */
+    void prepare() throws IOException;
+
+    /** Returns all backups and records. A location that cannot be read completely is an error, and never empty. */
+    List<Item> list() throws IOException;
+
+    /** Reads an object. Throws {@link java.nio.file.NoSuchFileException} if there is none. */
+    InputStream get(String name) throws IOException;
+
+    /** Opens a backup for reading its rows, and verifies its checksums if the caller asks for that. */
+    SnapshotFile open(String name, boolean verified);
+
+    /**
+     * Stores an object under the first of some names that is free. The object is complete and durable when it appears,
+     * and a backup is verified too. After a failure, nothing is left.
+     *
+     * @return the name
+     */
+    String put(Iterator<String> names, Content content) throws IOException;
+
+    /** Deletes an object, if it exists. The location may refuse that. */
+    void delete(String name) throws IOException;
+
+    /** Throws {@link FullException} unless that many bytes fit above the disk reserve. */
+    void requireSpace(long bytes) throws IOException;
+
+    /** Returns where a person finds an object. */
+    String locate(String name);
+
+    /**
+     * Shows scripts which backup is the latest of a cluster, if the location has a way to do so.
+     *
+     * @param shared whether the location also has backups of other clusters
+     */
+    default void markLatest(long clusterId, String name, boolean shared) throws IOException {}
+}

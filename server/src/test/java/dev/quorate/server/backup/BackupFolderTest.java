@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.files.DurableFiles;
+import dev.quorate.server.backup.BackupStore.FullException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupFolderTest extends BackupStoreContract {
+    @TempDir
+    Path work;
+
+    private long reserveBytes;
+
+    @Override
+    BackupStore store(long memberId) {
+        return new BackupFolder(work.resolve("backups"), new TextSnapshots(), memberId, () -> reserveBytes);
+    }
+
+    @Override
+    void disconnect() throws IOException {
+        DurableFiles.deleteTree(work.resolve("backups"));
+        Files.createSymbolicLink(work.resolve("backups"), work.resolve("unmounted"));
+    }
+
+    @Test
+    void leavesTheDiskReserveFreeAlsoIfTheStoreGrowsMeanwhile() throws IOException {
+        BackupStore store = store(1);
+        store.prepare();
+        store.requireSpace(1);
+        reserveBytes = DurableFiles.totalBytes(work);
+        assertThatThrownBy(() -> store.requireSpace(1)).isInstanceOf(FullException.class);
+        assertThatThrownBy(() -> store.put(BackupName.from(0), out -> out.write(new byte[8 << 20])))
+                .isInstanceOf(FullException.class);
+        assertThat(work.resolve("backups")).isEmptyDirectory();
+    }
+}
