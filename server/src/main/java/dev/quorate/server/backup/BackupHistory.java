@@ -80,7 +80,7 @@ public record BackupHistory(long id, long millis, Map<Long, Position> forks, Map
 
     private static boolean reaches(Map<Long, Position> ends, long historyId, Position entry) {
         Position end = ends.get(historyId);
-        return end != null && entry.compareTo(end) <= 0;
+        return end != null && !entry.isBeyond(end);
     }
 
     Bytes encode() {

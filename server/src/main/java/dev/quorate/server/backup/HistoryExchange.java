@@ -171,19 +171,16 @@ public final class HistoryExchange implements AutoCloseable {
         Position last = visible.seen().get(held.id());
         return candidate.continues(held)
                 && (last == null
-                        || (candidate.id() == held.id() ? !isBeyond(last, end) : candidate.follows(held.id(), last)));
-    }
-
-    /** A backup is beyond its own log if the data directories were rolled back to an older copy. */
-    private static boolean isBeyond(Position backup, Position end) {
-        return backup.index() > end.index() || backup.term() > end.term();
+                        || (candidate.id() == held.id() ? !last.isBeyond(end) : candidate.follows(held.id(), last)));
     }
 
     private BackupHistory draw(List<BackupHistory> held, BackupHistory visible, Position end, long nowMillis) {
         long id = random.getAsLong() | 1;
         BackupHistory next = new BackupHistory(id, nowMillis, Map.of(), Map.of());
         for (BackupHistory earlier : held) {
-            boolean rolledBack = isBeyond(visible.seen().getOrDefault(earlier.id(), Position.START), end);
+            // A backup is beyond its own log if the data directories were rolled back to an older copy.
+            boolean rolledBack =
+                    visible.seen().getOrDefault(earlier.id(), Position.START).isBeyond(end);
             next = next.plus(earlier.forkedAt(rolledBack ? Position.START : end));
         }
         Logs.of(HistoryExchange.class)

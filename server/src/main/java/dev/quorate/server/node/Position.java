@@ -13,6 +13,11 @@ public record Position(long term, long index) implements Comparable<Position> {
         return new Position(log.termOf(index), index);
     }
 
+    /** Returns whether a log that ends at another entry cannot have this one. */
+    public boolean isBeyond(Position end) {
+        return index > end.index || term > end.term;
+    }
+
     @Override
     public int compareTo(Position other) {
         return Comparator.comparingLong(Position::term)

@@ -145,6 +145,11 @@ final class BackupModel {
             case 5 -> volume.immutable = true;
             case 6, 7, 8, 9 -> volume.immutable = false;
             case 10 -> {
+                if (random.nextBoolean()) { // the operator frees space with the lowest retention
+                    volume.capacity = names.size();
+                    running.forEach(cluster -> cluster.retention = 1);
+                    running.forEach(BackupModel::started);
+                }
                 if (!names.isEmpty()) {
                     Path file = volume.folder.resolve(names.get(names.size() - 1));
                     Files.writeString(file, Files.readString(file).replace("good", "evil"));
