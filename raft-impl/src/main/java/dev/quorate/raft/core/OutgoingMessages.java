@@ -45,13 +45,13 @@ final class OutgoingMessages {
         state.trace().message(TraceListener.Kind.SEND, message);
     }
 
-    /** Forwards a message to the leader. */
+    /** Forwards a message to the leader. A proposal or a read has a term only if its origin has given it one. */
     void forward(Message message) {
         boolean termless = message.type() == MessageType.PROPOSE || message.type() == MessageType.READ_INDEX;
         send(message.toBuilder()
                 .to(state.leader())
                 .from(message.from() == Message.NOBODY ? state.id() : message.from())
-                .term(termless ? 0 : state.term()));
+                .term(termless ? message.term() : state.term()));
     }
 
     void read(Ready.ReadState read) {

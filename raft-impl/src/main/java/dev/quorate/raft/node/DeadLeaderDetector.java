@@ -7,7 +7,8 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.Random;
 
 /**
- * Starts an election early when the leader's process has ended, which shows in refused connections (ADR 0013).
+ * Starts an election early when the leader's process has ended, which shows in refused connections (ADR 0013), or when
+ * the leader is removed.
  *
  * <p>It only requests pre-votes, and members that still receive heartbeats reject them. A live leader is therefore not
  * replaced unless a majority of the members finds its address closed.
@@ -30,7 +31,7 @@ final class DeadLeaderDetector {
         preVote = config.times().preVote();
     }
 
-    /** Called when all addresses of a member refuse connections. */
+    /** Called when all addresses of a member refuse connections, or the member is removed. */
     void refused(long memberId) {
         if (preVote && core.leaderId() == memberId) {
             core.forgetLeader();

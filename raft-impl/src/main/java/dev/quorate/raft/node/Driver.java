@@ -80,19 +80,22 @@ final class Driver {
         }
     }
 
-    /** Called when the apply thread has finished a batch. */
-    void applied(ApplyStage.Applied applied) {
+    /** Called when the apply thread has finished a batch. Returns whether it has removed the leader. */
+    boolean applied(ApplyStage.Applied applied) {
         applyQueue.done();
         List<Entry> entries = applied.entries();
         long bytes = 0;
+        boolean leaderRemoved = false;
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             bytes += LogTail.size(entry);
-            proposals.applied(entry.data().length());
+            proposals.applied(entry);
             if (entry.type() != EntryType.NORMAL
                     && !applied.refused().contains(entry.index())
                     && !core.hasPendingSnapshot()) {
+                boolean wasVoter = core.confState().voters().contains(core.leaderId());
                 tail.putConfState(entry.index(), core.applyConfChange(change(entry)));
+                leaderRemoved |= wasVoter && !core.confState().voters().contains(core.leaderId());
             }
         }
         core.step(Message.of(MessageType.STORAGE_APPLY_RESPONSE)
@@ -104,6 +107,7 @@ final class Driver {
         backlog.applied(index);
         releaseApplied(index);
         snapshots.applied(index, bytes);
+        return leaderRemoved;
     }
 
     /** Drops applied entries from memory, except those that followers may need. */
@@ -155,6 +159,7 @@ final class Driver {
     void installed(ApplyStage.Installed installed) {
         applyQueue.done();
         applyQueue.installed(installed.snapshot());
+        proposals.snapshotInstalled();
         LOG.atInfo().addKeyValue("snapshot-index", installed.snapshot().index()).log("applied snapshot");
         if (!applyQueue.isInstalling()) {
             List<Message> held = deferredResponses;
@@ -209,7 +214,7 @@ final class Driver {
                     voteRequests.add(message);
                 } else {
                     peerMessages = peerMessages.isEmpty() ? new ArrayList<>(messages.size()) : peerMessages;
-                    peerMessages.add(message);
+                    peerMessages.add(ForwardedProposals.marked(message));
                 }
             }
             if (!peerMessages.isEmpty()) {

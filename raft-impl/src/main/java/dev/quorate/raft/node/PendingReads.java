@@ -35,6 +35,7 @@ final class PendingReads {
     private Deque<ReadBatch> requested = new ArrayDeque<>(); // oldest first; covered by the request in flight
     private long requestId; // id of the last request
     private long firstRequestId; // first request that was made after the arrival of all reads in requested
+    private boolean stale; // the request in flight has gone to an earlier leader
     private long now; // ticks since the start
     private long requestTick; // tick of firstRequestId
 
@@ -58,6 +59,9 @@ final class PendingReads {
 
     /** Requests a read index for all queued reads, unless a request is in flight. */
     void requestIndex() {
+        if (stale && canRequest()) {
+            sendRequest();
+        }
         if (!requested.isEmpty() || queued.isEmpty() || !canRequest()) {
             return;
         }
@@ -78,6 +82,7 @@ final class PendingReads {
     }
 
     private void sendRequest() {
+        stale = false;
         requestId++;
         core.readIndex(Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(memberId)
@@ -85,11 +90,10 @@ final class PendingReads {
                 .array()));
     }
 
-    /** Sends the request to the new leader, since the previous one may never answer. */
+    /** Sends the request to the new leader, as soon as it can answer, since the previous one may never answer. */
     void leaderChanged() {
-        if (!requested.isEmpty() && canRequest()) {
-            sendRequest();
-        }
+        stale = !requested.isEmpty();
+        requestIndex();
     }
 
     void tick() {

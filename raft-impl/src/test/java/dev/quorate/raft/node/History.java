@@ -6,6 +6,8 @@ import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Entry;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ final class History {
     private final Invariants invariants;
     private final BitSet applied = new BitSet();
     private final BitSet repeated = new BitSet(); // the network has duplicated the proposal
+    private final BitSet overtaken = new BitSet(); // the network has delivered a later proposal of its link first
+    private final Map<Integer, SimulatedLife> origins = new HashMap<>(); // by write; lookups only
+    private final Map<SimulatedLife, Integer> lastApplied = new HashMap<>(); // lookups only
     private final BitSet dropped = new BitSet();
     private long writes;
     private long highestRevision; // highest revision in a response
@@ -42,8 +47,9 @@ final class History {
         return ByteBuffer.wrap(entry.data().toArray()).getLong();
     }
 
-    Write beginWrite() {
-        return new Write(++writes, highestRevision);
+    Write beginWrite(SimulatedLife origin) {
+        origins.put((int) ++writes, origin);
+        return new Write(writes, highestRevision);
     }
 
     Read beginRead() {
@@ -86,7 +92,18 @@ final class History {
         if (dropped.get(id)) {
             throw invariants.violated("a dropped command is never applied", entry);
         }
+        SimulatedLife origin = origins.get(id);
+        if (origin != null
+                && lastApplied.merge(origin, id, Math::max) > id
+                && !repeated.get(id)
+                && !overtaken.get(id)) {
+            throw invariants.violated("the commands of a process are applied in call order", origin, entry);
+        }
         applied.set(id);
+    }
+
+    void overtaken(Entry entry) {
+        overtaken.set((int) id(entry));
     }
 
     /** Called when the network duplicates a proposal. */

@@ -11,7 +11,6 @@ import dev.quorate.raft.simulation.Violation;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
@@ -297,13 +296,18 @@ final class Invariants implements Rules {
 
     @Override
     public void repeats(Message message) {
-        if (message.type() == MessageType.PROPOSE) {
-            for (Entry entry : message.entries()) {
-                if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
-                    history.repeated(entry);
-                }
-            }
-        }
+        commandsOf(message).forEach(history::repeated);
+    }
+
+    @Override
+    public void overtaken(Message message) {
+        commandsOf(message).forEach(history::overtaken);
+    }
+
+    private static List<Entry> commandsOf(Message message) {
+        return message.type() == MessageType.PROPOSE
+                ? message.entries().stream().filter(MachineState::isCommand).toList()
+                : List.of();
     }
 
     /** The published status is consistent. */

@@ -48,8 +48,12 @@ final class ManualCluster implements World {
 
     /** Starts members with other limits than the small default ones. */
     ManualCluster(int count, boolean electionTickAdvance, @Nullable LogLimits limits) {
+        this(count, electionTickAdvance, limits, false);
+    }
+
+    ManualCluster(int count, boolean electionTickAdvance, @Nullable LogLimits limits, boolean preVote) {
         NodeTimes times =
-                new NodeTimes(Duration.ofMillis(100), ELECTION_TICKS, false, REQUEST_TICKS, electionTickAdvance);
+                new NodeTimes(Duration.ofMillis(100), ELECTION_TICKS, preVote, REQUEST_TICKS, electionTickAdvance);
         settings = limits == null
                 ? SimulatedMemberSettings.of(8, 2, 1000, times)
                 : new SimulatedMemberSettings(limits, times);

@@ -27,7 +27,7 @@ final class SimulatedClients {
     }
 
     void write(RaftNode node, int length) {
-        History.Write write = history.beginWrite();
+        History.Write write = history.beginWrite(life);
         writes.put(write.id(), write);
         node.propose(History.command(write.id(), length), reason -> {
             writes.remove(write.id());

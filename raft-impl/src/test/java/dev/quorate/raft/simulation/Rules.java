@@ -68,4 +68,7 @@ public interface Rules {
      * @param message the message
      */
     default void repeats(Message message) {}
+
+    /** Called when a proposal arrives before an earlier message of the same link. */
+    default void overtaken(Message message) {}
 }

@@ -2,6 +2,7 @@
 package dev.quorate.raft.simulation;
 
 import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerTransport;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -30,7 +31,8 @@ public final class SimulatedNetwork {
         long to();
     }
 
-    private record Mail(Message message, PeerTransport.@Nullable SnapshotState state, SimulatedProcess sender)
+    private record Mail(
+            Message message, PeerTransport.@Nullable SnapshotState state, SimulatedProcess sender, long number)
             implements Flight {
         @Override
         public long to() {
@@ -49,6 +51,8 @@ public final class SimulatedNetwork {
     private int lossPercent;
     private int repeatPercent;
     private boolean reorders;
+    private boolean delays;
+    private long mails;
 
     /**
      * Creates a network without faults.
@@ -74,6 +78,11 @@ public final class SimulatedNetwork {
         lossPercent = loss;
         repeatPercent = repeats;
         reorders = anyOrder;
+    }
+
+    /** Gives the links different delays. Each link keeps its order. */
+    public void delayLinks() {
+        delays = true;
     }
 
     /**
@@ -153,7 +162,7 @@ public final class SimulatedNetwork {
                     return;
                 }
                 rules.sends(life, message);
-                add(new Mail(message, null, life));
+                add(new Mail(message, null, life, ++mails));
             }
         }
 
@@ -163,7 +172,7 @@ public final class SimulatedNetwork {
                 return;
             }
             rules.sends(life, message);
-            flights.add(new Mail(message, state, life));
+            flights.add(new Mail(message, state, life, ++mails));
         }
 
         @Override
@@ -207,7 +216,7 @@ public final class SimulatedNetwork {
         if (flights.isEmpty()) {
             return null;
         }
-        Flight flight = flights.remove(reorders && chance.dice(3) == 0 ? chance.dice(flights.size()) : 0);
+        Flight flight = flights.remove(next());
         SimulatedHost target = members.get(flight.to());
         if (target != null && target.isPaused()) {
             if (flight instanceof Mail mail && mail.state() == null) {
@@ -235,11 +244,38 @@ public final class SimulatedNetwork {
                 rules.repeats(mail.message());
                 add(flight);
             }
+            reportOvertaken(mail);
             arrive(mail, life, receiver);
         } else if (flight instanceof Call call) {
             call.arrive().accept(life);
         }
         return target;
+    }
+
+    private int next() {
+        if (!delays) {
+            return reorders && chance.dice(3) == 0 ? chance.dice(flights.size()) : 0;
+        }
+        Flight any = flights.get(chance.dice(flights.size()));
+        int first = 0;
+        while (!sharesLink(flights.get(first), any)) {
+            first++;
+        }
+        return first;
+    }
+
+    private static boolean sharesLink(Flight one, Flight other) {
+        return one.sender() == other.sender() && one.to() == other.to();
+    }
+
+    private void reportOvertaken(Mail arriving) {
+        if (arriving.message().type() == MessageType.PROPOSE) {
+            for (Flight flight : flights) {
+                if (flight instanceof Mail mail && mail.number() < arriving.number() && sharesLink(mail, arriving)) {
+                    rules.overtaken(mail.message());
+                }
+            }
+        }
     }
 
     private boolean isIn(int percent) {

@@ -100,7 +100,7 @@ public final class LeaderCalls {
         } else if (leader == memberId) {
             return task.local()
                     .get()
-                    .exceptionallyCompose(failure -> isNotLeader(failure)
+                    .exceptionallyCompose(failure -> isNotLeader(failure) || hasLeaderChanged(failure)
                             ? retry(task, fallback, deadlineNanos)
                             : CompletableFuture.failedFuture(EtcdException.causeOf(failure)));
         } else if (!known) {
@@ -129,6 +129,10 @@ public final class LeaderCalls {
 
     private <T> CompletableFuture<T> retry(Task<T> task, @Nullable Task<T> fallback, long deadlineNanos) {
         return delays.afterMillis(RETRY_MILLIS).thenCompose(over -> attempt(task, fallback, deadlineNanos));
+    }
+
+    private static boolean hasLeaderChanged(Throwable failure) {
+        return EtcdException.causeOf(failure) instanceof EtcdException known && known.is(EtcdError.LEADER_CHANGED);
     }
 
     public static boolean isNotLeader(Throwable failure) {

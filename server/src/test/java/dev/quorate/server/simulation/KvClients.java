@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,10 +225,15 @@ final class KvClients {
 
     /** Sends a linearizable read. */
     void read(ServerProcess process, KeyRange range) {
+        read(process, range, process.services().kv().range(RangeRequest.of(range)));
+    }
+
+    /** Checks a linearizable read that has just started. */
+    void read(ServerProcess process, KeyRange range, CompletableFuture<RangeResponse> response) {
         long floor = revisions.observed();
         client.ask(
                 process,
-                process.services().kv().range(RangeRequest.of(range)),
+                response,
                 answer -> {
                     long revision = answer.header().revision();
                     require(

@@ -78,10 +78,14 @@ final class ServerMember implements SimulatedHost {
     }
 
     void start(ServerWorld world, ServerSettings settings) {
+        start(world, settings, true);
+    }
+
+    void start(ServerWorld world, ServerSettings settings, boolean mayCrash) {
         paused = false;
         ServerProcess next = new ServerProcess(this, world);
         life = next;
-        if (world.dice(8) == 0) {
+        if (mayCrash && world.dice(8) == 0) {
             next.crashIn(1 + world.dice(6)); // during the recovery from the last crash
         }
         try {

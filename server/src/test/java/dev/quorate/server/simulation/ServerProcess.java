@@ -53,6 +53,7 @@ final class ServerProcess extends SimulatedProcess {
     private @Nullable ServerMachine machine;
     private @Nullable RaftNode node;
     private long revisionRead;
+    private boolean published;
     private boolean removed;
     private boolean replacing;
     private int pooled; // number of running pool tasks
@@ -114,7 +115,7 @@ final class ServerProcess extends SimulatedProcess {
                     content, log, settings.limits(), applied, CompletableFuture.completedFuture(null));
             node = started;
             restored.join(started);
-            restored.publish();
+            restored.publish().thenRun(() -> published = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -303,8 +304,13 @@ final class ServerProcess extends SimulatedProcess {
     }
 
     /** Starts a leadership transfer. */
-    void handOver() {
-        Objects.requireNonNull(member).handOver();
+    CompletableFuture<Void> handOver() {
+        return Objects.requireNonNull(member).handOver();
+    }
+
+    /** Returns whether a real member would have opened its client ports. */
+    boolean isPublished() {
+        return published;
     }
 
     void close() {

@@ -61,6 +61,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final WatchClients watches;
     private final InstallFaults installFaults = new InstallFaults(this, all);
     private final @Nullable Applications applications;
+    private final @Nullable PlannedChanges planned;
     private final ServerSettings settings;
     private final Path folder;
     private final boolean partitioned;
@@ -95,10 +96,10 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
      * Creates a cluster with this number of members and without faults; with 0, a random cluster with random faults.
      */
     ServerSimulation(long seed, int count) {
-        this(seed, count, false);
+        this(seed, count, false, false);
     }
 
-    private ServerSimulation(long seed, int count, boolean recipes) {
+    private ServerSimulation(long seed, int count, boolean recipes, boolean plans) {
         random = new Random(seed);
         try {
             folder = Files.createTempDirectory("quorate-simulation");
@@ -108,7 +109,10 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         partitioned = count == 0 && dice(4) > 0;
         crashing = count == 0 && dice(4) > 0;
         changing = count == 0 && !recipes && dice(3) > 0;
-        settings = new ServerSettings(20 + dice(150), dice(40), dice(3) > 0, dice(2) == 0, dice(3) == 0, 1 + dice(20));
+        settings = plans // a member that gets a snapshot does not learn the results of its own writes in it
+                ? new ServerSettings(10_000, 5_000, dice(3) > 0, true, dice(3) == 0, 10)
+                : new ServerSettings(20 + dice(150), dice(40), dice(3) > 0, dice(2) == 0, dice(3) == 0, 1 + dice(20));
+        planned = plans ? new PlannedChanges(this, settings, all, kv, client) : null;
         watches = new WatchClients(this);
         hanging = count == 0 && !recipes && !changing; // so that a majority of the members stays healthy
         lossPercent = partitioned ? dice(6) : 0;
@@ -121,7 +125,18 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Creates a random cluster with random faults, and applications that use the recipes of the library. */
     static ServerSimulation withRecipes(long seed) {
-        return new ServerSimulation(seed, 0, true);
+        return new ServerSimulation(seed, 0, true, false);
+    }
+
+    /** Creates a cluster without faults, whose operator makes {@link PlannedChanges}. */
+    static ServerSimulation withPlannedChanges(long seed) {
+        ServerSimulation simulation = new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true);
+        simulation.network.delayLinks();
+        return simulation;
+    }
+
+    int plannedChanges() {
+        return planned == null ? 0 : planned.changes();
     }
 
     private void found(int count) {
@@ -136,7 +151,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             entries.forEach(entry -> member.disk().put(entry, rules));
             member.disk().put(new HardState(1, 0, count), rules);
         }
-        List.copyOf(all).forEach(member -> member.start(this, settings));
+        List.copyOf(all).forEach(member -> member.start(this, settings, planned == null));
     }
 
     private ServerMember member(long id) {
@@ -320,7 +335,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     private void step() {
         eventsLeft--;
-        nanos += dice(STEP_MICROS_MAX) * 1000L;
+        nanos += dice(STEP_MICROS_MAX) * (planned == null ? 1000L : 300L);
         int dice = dice(1000);
         SimulatedHost touched = null;
         if (dice < 470) {
@@ -332,6 +347,12 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             touched = member;
             if (member.life() != null) {
                 member.life().dispatch();
+            }
+        } else if (planned != null) {
+            if (dice < 985) {
+                planned.request(someMember());
+            } else {
+                planned.operate();
             }
         } else if (dice < 985) {
             touched = request(someMember());
@@ -531,6 +552,9 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         repair();
         if (applications != null) {
             applications.finish(this::await);
+        }
+        if (planned != null) {
+            await("a planned change fails no request", planned::isIdle);
         }
         await("all members converge after repair", this::agrees);
         int acknowledged = kv.acknowledged();

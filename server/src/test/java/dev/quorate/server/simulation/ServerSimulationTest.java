@@ -40,6 +40,18 @@ final class ServerSimulationTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("slow")
+    void aPlannedChangeFailsNoRequest(long seed) {
+        try (ServerSimulation simulation = ServerSimulation.withPlannedChanges(seed)) {
+            simulation.run(EVENTS);
+            assertThat(simulation.plannedChanges()).isGreaterThan(2);
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile planned", e);
+        }
+    }
+
     @Test
     void isDeterministic() {
         assertThat(hash(7)).isEqualTo(hash(7));

@@ -29,8 +29,11 @@ public final class SimulateServer {
                 return simulation.summary();
             }
         }
-        try (ServerSimulation simulation =
-                profile.equals("recipes") ? ServerSimulation.withRecipes(seed) : new ServerSimulation(seed)) {
+        try (ServerSimulation simulation = switch (profile) {
+            case "recipes" -> ServerSimulation.withRecipes(seed);
+            case "planned" -> ServerSimulation.withPlannedChanges(seed);
+            default -> new ServerSimulation(seed);
+        }) {
             simulation.run(events);
             return simulation.summary();
         }

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.raft.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.core.Role;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.MessageType;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Member 1 leads at first, and member 3 forwards writes to it. */
+final class ForwardedProposalsTest {
+    private final ManualCluster cluster = new ManualCluster(3, false, null, true);
+
+    @BeforeEach
+    void elect() {
+        cluster.elect(1);
+    }
+
+    private void write(long id) {
+        cluster.node(3).propose(History.command(id, 1), reason -> {
+            throw new AssertionError("write " + id + " was dropped: " + reason);
+        });
+    }
+
+    private List<Message> intercept() {
+        List<Message> proposals = List.copyOf(cluster.inFlight(MessageType.PROPOSE));
+        cluster.inFlight().removeAll(proposals);
+        return proposals;
+    }
+
+    private List<Long> logged() {
+        return cluster.get(3).disk().entries().stream()
+                .filter(MachineState::isCommand)
+                .map(History::id)
+                .toList();
+    }
+
+    private void transferTo(long target) {
+        cluster.node(1).transferLeadership(target);
+        cluster.settle();
+        assertThat(cluster.core(target).role()).isEqualTo(Role.LEADER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void appliesEachWriteDuringATransferOnceAndInOrder(long target) {
+        write(1);
+        cluster.deliver(message -> message.type() == MessageType.PROPOSE);
+        cluster.node(1).transferLeadership(target);
+        for (long id = 2; id <= 8; id++) {
+            write(id);
+            cluster.deliver(any -> true);
+            List.of(1L, 2L, 3L).forEach(cluster::work);
+        }
+        cluster.settle();
+        assertThat(cluster.core(target).role()).isEqualTo(Role.LEADER);
+        assertThat(logged()).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void ignoresALateProposalAlsoIfItsReceiverLeadsAgain() {
+        write(1);
+        List<Message> late = intercept();
+        transferTo(2);
+        write(2);
+        cluster.node(2).transferLeadership(1);
+        cluster.settle();
+        cluster.inFlight().addAll(late);
+        cluster.settle();
+        assertThat(cluster.core(1).role()).isEqualTo(Role.LEADER);
+        assertThat(logged()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void doesNotRetryAWriteThatALaterOneHasPassed() {
+        write(1);
+        intercept();
+        write(2);
+        cluster.settle();
+        transferTo(2);
+        assertThat(logged()).containsExactly(2L);
+    }
+
+    @Test
+    void doesNotRetryAWriteThatHasTimedOut() {
+        write(1);
+        intercept();
+        for (int i = 0; i < 100; i++) {
+            cluster.tickAll();
+            cluster.settle();
+        }
+        transferTo(2);
+        assertThat(logged()).isEmpty();
+    }
+
+    @Test
+    void neitherBindsNorRetriesAWriteForALeaderThatMayPassItOn() {
+        cluster.node(1).transferLeadership(2);
+        for (int i = 0; i < 20; i++) { // member 2 sends the messages of etcd
+            cluster.inFlight()
+                    .replaceAll(message -> message.type() == MessageType.APPEND
+                            ? message.toBuilder().rejectHint(0).build()
+                            : message);
+            List<Message> round = List.copyOf(cluster.inFlight());
+            cluster.deliver(round::contains);
+            List.of(1L, 2L, 3L).forEach(cluster::work);
+        }
+        write(1);
+        assertThat(intercept()).singleElement().returns(2L, Message::to).returns(0L, Message::term);
+        cluster.node(2).transferLeadership(1);
+        cluster.settle();
+        assertThat(logged()).isEmpty();
+    }
+
+    @Test
+    void retriesAConfigurationChange() {
+        cluster.node(3)
+                .changeMembership(new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, 4, Bytes.EMPTY), reason -> {});
+        intercept();
+        transferTo(2);
+        assertThat(cluster.core(2).confState().learners()).containsExactly(4L);
+    }
+
+    @Test
+    void replacesARemovedLeaderBeforeAnElectionTimeout() {
+        cluster.node(1).changeMembership(new ConfChange(0, ConfChange.Type.REMOVE_NODE, 1, Bytes.EMPTY), reason -> {});
+        cluster.settle();
+        write(1);
+        for (int i = 0; i < 3; i++) {
+            cluster.tick(2, 1);
+            cluster.settle();
+        }
+        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
+        assertThat(logged()).containsExactly(1L);
+    }
+}
