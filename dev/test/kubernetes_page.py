@@ -63,7 +63,12 @@ def enter(namespace: str) -> None:
     eventually("kubectl get serviceaccount default")
 
 
+def await_deletions() -> None:
+    eventually('[[ -z $(kubectl get pod -o "jsonpath={..deletionTimestamp}") ]]')
+
+
 def await_pods(count: int) -> None:
+    await_deletions()
     pods = " ".join(f"quorate-{n}" for n in range(count))
     eventually(f"kubectl wait --for=condition=Ready --timeout=10s pod {pods}", 300)
     eventually(f"[[ $(kubectl get pod -l app.kubernetes.io/name=quorate -o name | wc -l) == {count} ]]")
@@ -76,7 +81,8 @@ def assert_healthy(count: int) -> None:
 
 def lose_data(*ordinals: int) -> None:
     run(f"""kubectl delete pvc --wait=false {" ".join(f"data-quorate-{n}" for n in ordinals)}
-        kubectl delete pod {" ".join(f"quorate-{n}" for n in ordinals)}""")
+        kubectl delete pod --wait=false {" ".join(f"quorate-{n}" for n in ordinals)}""")
+    await_deletions()
 
 
 class Secured:
@@ -142,6 +148,7 @@ class Secured:
         with self.undisturbed("replace a pod and its volume", 3):
             self.client().call("kv/put", key=encoded("large"), value=encoded("x" * 1_000_000))
             follow("replace")
+            follow("wait")
             await_pods(3)
             metrics = run(f"curl -fsS http://{self.endpoints.ready()['quorate-1']}:2381/metrics")
             assert re.search(r"^etcd_network_snapshot_receive_success\S* [1-9]", metrics, re.MULTILINE), "no snapshot"
@@ -197,12 +204,67 @@ def secured() -> None:
     follow("uninstall")
 
 
+def upgrade_while_a_pod_is_down() -> None:
+    others = "kubectl get pod quorate-1 quorate-2 -o jsonpath={..metadata.uid}"
+    before = run(others)
+    os.environ["VALUE"] = "podLabels.repaired=yes"
+    # Data of a later generation keeps the pod waiting.
+    run("""kubectl exec quorate-0 -- install -D /dev/null /var/lib/quorate/9/member/wal/0.wal
+        kubectl delete pod quorate-0 --wait=false""")
+    eventually("kubectl logs quorate-0 | grep 'is outdated'")
+    rejected(f'{UPGRADE} --set "$VALUE"', "quorate-0 is not ready")
+    run(UPGRADE)  # restarts no pod
+    assert "rolling update is suspended" in follow("suspend")
+    await_deletions()
+    eventually("kubectl exec quorate-0 -- rm -r /var/lib/quorate/9")
+    await_pods(3)
+    assert run(others) == before
+    follow("resume")
+    eventually("[[ $(kubectl get pod -l repaired=yes -o name | wc -l) == 3 ]]")
+    assert_healthy(3)
+
+
+def replace_the_pod_of_a_lost_node() -> None:
+    claim = "kubectl get pvc data-quorate-1 -o jsonpath={.metadata.uid}"
+    before = run(claim)
+    container = run("kubectl get pod quorate-1 -o jsonpath={.status.containerStatuses[0].containerID}").split("//")[1]
+    # The commands of kubectl exec need the kubelet, so it stops after them.
+    checks, deletion = follow("replace", str).rsplit("&&", 1)
+    run(f"{checks}\nkill -STOP $KUBELET\nctr -n k8s.io task kill --signal KILL {container}\n{deletion}")
+    assert "Terminating" in run("kubectl get pod quorate-1")
+    follow("force")
+    eventually(f"uid=$({claim}); [[ $uid != {before} ]]")
+    run("kill -CONT $KUBELET")
+    assert_healthy(3)
+
+
 def migrated() -> None:
-    """Clusters with the default values: an empty one, and one from real etcd 3.5."""
+    """Clusters without TLS: empty ones, and one from real etcd 3.5."""
+    enter("assigned")
+    with step("install with an assigned user ID, a JMX port and a root password"):
+        jmx = ("port=9010", "host=127.0.0.1", "authenticate=false", "ssl=false")
+        user = {"runAsUser": 1000650000, "fsGroup": 1000650000}
+        values = {
+            "members": 1,
+            "rootPassword": {"existingSecret": "root"},
+            "javaOptions": " ".join(f"-Dcom.sun.management.jmxremote.{option}" for option in jmx),
+            "podSecurityContext": {**user, "runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}},
+        }
+        run(f"""kubectl create secret generic root --from-literal=password=secret
+            helm install quorate "$CHART" --wait --values - <<< '{json.dumps(values)}'""")
+        assert "=9010" in run("kubectl exec quorate-0 -- cat /proc/1/cmdline")
+        assert follow("connect").split() == ["OK", "greeting", "hello"]
+    follow("uninstall")
+    rejected('helm install quorate "$CHART" --set clusterDomain=corp.example', "delete secret quorate-peers")
+
     enter("empty")
     with step("install with the defaults"):
         follow("install")
     assert_healthy(3)
+    with step("upgrade while a pod is not ready"):
+        upgrade_while_a_pod_is_down()
+    with step("replace the pod of a lost node"):
+        replace_the_pod_of_a_lost_node()
     follow("uninstall")
 
     enter("migrated")

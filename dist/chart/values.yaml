@@ -35,14 +35,23 @@ resources:
 placement:
   # "required" never puts two members on one node. Use it if you have enough nodes.
   spread: preferred
+  # "required" spreads the members evenly over at least three zones, and leaves pods pending otherwise.
+  zoneSpread: preferred
   nodeSelector: {}
   nodeAffinity: {}
   tolerations: []
   priorityClassName: ""
 
+podAnnotations: {}
+podLabels: {}
+# Replaces the whole default, which is user, group and fsGroup 2379, runAsNonRoot, and the seccomp profile RuntimeDefault.
+podSecurityContext: {}
+# An existing service account. The pods do not mount its token.
+serviceAccountName: ""
+
 # Flags of quorated, without the leading dashes, such as {quota-backend-bytes: 4294967296}.
 settings: {}
-# JVM options, such as -Xmx600m.
+# JVM options of the member, such as -Xmx600m. Commands such as quoratectl do not get them.
 javaOptions: ""
 
 # A Secret with tls.crt, tls.key and ca.crt. Without it, clients connect without TLS.
@@ -70,4 +79,5 @@ serviceMonitor:
   # The labels by which your Prometheus selects both.
   labels: {}
 
+# The DNS domain of your Kubernetes cluster. It cannot change later.
 clusterDomain: cluster.local

@@ -17,6 +17,11 @@
     {{- fail (printf "settings.%s has no effect without TLS; set clientTls.existingSecret" $flag) }}
   {{- end }}
 {{- end }}
+{{- range $label, $_ := include "quorate.selector" . | fromYaml }}
+  {{- if hasKey (default dict $.Values.podLabels) $label }}
+    {{- fail (printf "podLabels has %s, by which the chart selects its pods; remove it" $label) }}
+  {{- end }}
+{{- end }}
 {{- if and (hasPrefix "/backups/" .Values.snapshot) (not .Values.backups.enabled) }}
   {{- fail "snapshot names a backup, but the pods have no backup volumes; set snapshot=upload" }}
 {{- end }}
@@ -42,7 +47,7 @@
   {{- if ne (get $was "quorate/claims") (include "quorate.claims" $) }}
     {{- fail (printf "Kubernetes cannot change the claim templates %s; keep these values, or see \"Enlarge the volumes\" in the manual" (get $was "quorate/claims")) }}
   {{- else if ne (get $was "quorate/domain") (include "quorate.domain" $) }}
-    {{- fail (printf "the members are named after %s; keep clusterDomain" (get $was "quorate/domain")) }}
+    {{- fail (printf "the members are named after %s; keep clusterDomain, or if the cluster has never formed, run helm uninstall, delete the Secret %s-peers if the chart has generated it, and install again" (get $was "quorate/domain") $name) }}
   {{- else if lt (int $.Values.generation) $generation }}
     {{- fail (printf "the release is at generation %d; set generation=%d, or abandon an unfinished restore with helm rollback" $generation $generation) }}
   {{- else if gt (int $.Values.generation) $generation }}
@@ -59,12 +64,30 @@
     {{- end }}
     {{- range untilStep $pods $replicas 1 }}
       {{- $pod := printf "%s-%d" $name . }}
-      {{- range dig "status" "conditions" list (lookup "v1" "Pod" $.Release.Namespace $pod) }}
-        {{- if and (eq .type "Ready") (eq .status "True") }}
-          {{- fail (printf "%s is still a voter, and stopping it would endanger the quorum; see \"Resize\" in the manual" $pod) }}
-        {{- end }}
+      {{- if include "quorate.isReady" (lookup "v1" "Pod" $.Release.Namespace $pod) }}
+        {{- fail (printf "%s is still a voter, and stopping it would endanger the quorum; see \"Resize\" in the manual" $pod) }}
       {{- end }}
     {{- end }}
   {{- end }}
+  {{- $rolls := and (ne (get $was "quorate/pod-checksum") (include "quorate.podChecksum" $)) (ne .spec.updateStrategy.type "OnDelete") }}
+  {{- if and $rolls (eq (int $.Values.generation) $generation) }}
+    {{- /* A rolling update begins with the highest number, and does not wait for unready pods with lower numbers. */}}
+    {{- $unready := "" }}
+    {{- range until (int (min $pods $replicas)) }}
+      {{- $pod := printf "%s-%d" $name . }}
+      {{- if not (include "quorate.isReady" (lookup "v1" "Pod" $.Release.Namespace $pod)) }}
+        {{- $unready = $pod }}
+      {{- else if $unready }}
+        {{- fail (printf "%s is not ready, so restarting %s would endanger the quorum; repair %s first, or see \"Upgrade while a pod is not ready\" in the manual" $unready $pod $unready) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a pod, and is empty unless that is ready and stays. */}}
+{{- define "quorate.isReady" }}
+{{- range dig "status" "conditions" list . }}
+  {{- if and (eq .type "Ready") (eq .status "True") (not $.metadata.deletionTimestamp) }}true{{ end }}
 {{- end }}
 {{- end }}

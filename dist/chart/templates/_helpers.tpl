@@ -35,3 +35,8 @@ storageClassName: {{ quote . }}
 {{- define "quorate.claims" -}}
 {{ dict "storage" .Values.storage "backups" (pick .Values.backups "enabled" "size" "storageClass") | toJson }}
 {{- end }}
+
+{{/* Changes with every upgrade that may restart the pods. */}}
+{{- define "quorate.podChecksum" -}}
+{{ list .Chart.Version .Chart.AppVersion (omit .Values "pods" "storage" "serviceMonitor" "global" "enabled") | toJson | sha256sum }}
+{{- end }}

@@ -20,6 +20,7 @@ metadata:
     quorate/snapshot: {{ quote .Values.snapshot }}
     quorate/domain: {{ $domain }}
     quorate/claims: {{ include "quorate.claims" . | quote }}
+    quorate/pod-checksum: {{ include "quorate.podChecksum" . | quote }}
     {{- range list "clientTls" "rootPassword" }}
     {{- if (get $.Values .).existingSecret }}
     quorate/{{ . }}: "true"
@@ -36,7 +37,14 @@ spec:
     metadata:
       labels:
         {{- include "quorate.selector" . | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false # their environment variables would look like settings
       {{- with .Values.image.pullSecrets }}
@@ -46,12 +54,16 @@ spec:
         {{- end }}
       {{- end }}
       securityContext:
+        {{- with .Values.podSecurityContext }}
+        {{- toYaml . | nindent 8 }}
+        {{- else }}
         runAsNonRoot: true
         runAsUser: 2379
         runAsGroup: 2379
         fsGroup: 2379
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+        {{- end }}
       {{- with .Values.placement }}
       {{- range $key, $value := pick . "nodeSelector" "tolerations" "priorityClassName" }}
       {{- if $value }}
@@ -59,6 +71,10 @@ spec:
       {{- end }}
       {{- end }}
       {{- $own := dict "matchLabels" (include "quorate.selector" $ | fromYaml) | toJson }}
+      {{- if eq (toString .zoneSpread) "required" }}
+      topologySpreadConstraints: # with fewer than three zones, one of them would hold the quorum
+        - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, minDomains: 3, whenUnsatisfiable: DoNotSchedule, labelSelector: {{ $own }}}
+      {{- end }}
       affinity:
         {{- with .nodeAffinity }}
         nodeAffinity: {{ toJson . }}
@@ -115,10 +131,10 @@ spec:
             {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            {{- with .Values.javaOptions }}
-            - {name: QUORATE_JAVA_OPTS, value: {{ replace "$" "$$" . | quote }}}
-            {{- end }}
             # For the scripts in /chart.
+            {{- with .Values.javaOptions }}
+            - {name: CHART_JAVA_OPTIONS, value: {{ replace "$" "$$" . | quote }}}
+            {{- end }}
             - {name: CHART_DOMAIN, value: {{ $domain }}}
             - {name: CHART_MEMBERS, value: {{ quote .Values.members }}}
             - {name: CHART_GENERATION, value: {{ quote $generation }}}
