@@ -38,10 +38,11 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
                     ? best.kind() != Kind.NAMED
                     : isLater(other, best) || !superseded.contains(other)) {
                 return blocked(other.path() + " is missing, newer than " + best.path() + ", or of another cluster"
+                        + " (name the latest file in --initial-snapshot. If the seeds still wait, move the other"
+                        + " backups away, which deletes nothing"
                         + (other.origin() == null
-                                ? ""
-                                : " (to choose a file, name it in --initial-snapshot, and give all seeds a new"
-                                        + " --initial-cluster-token)"));
+                                ? ")"
+                                : "; or give all instances a new --initial-cluster-token and empty data dirs)"));
             }
         }
         if (best.kind() != Kind.NAMED && hasOtherToken(best, seeds)) {

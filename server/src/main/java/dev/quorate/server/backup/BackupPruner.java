@@ -27,6 +27,7 @@ final class BackupPruner {
     private final Map<Item, Entry> unrecorded = new HashMap<>(); // so that each file's keys are read once
     private Set<String> reported = Set.of();
     private boolean refused;
+    private String failure = "";
 
     BackupPruner(BackupCatalog catalog, long memberId) {
         this.catalog = catalog;
@@ -57,6 +58,19 @@ final class BackupPruner {
         }
         delete(plan.expired(), retention.history().id());
         return plan;
+    }
+
+    /** Frees space between two backups. A failure becomes a problem only if it fails a backup. */
+    void tryPrune(BackupRetention retention, List<Entry> listing) {
+        try {
+            prune(retention, listing, "");
+            failure = "";
+        } catch (IOException e) {
+            if (!failure.equals(FailureText.of(e))) {
+                failure = FailureText.of(e);
+                LOG.atWarn().addKeyValue("error", failure).log("cannot free space for the next backup");
+            }
+        }
     }
 
     private Entry withContent(Entry backup) {

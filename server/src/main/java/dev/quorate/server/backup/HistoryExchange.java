@@ -6,17 +6,23 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.node.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /**
@@ -35,6 +41,7 @@ public final class HistoryExchange implements AutoCloseable {
     private final LongSupplier random;
     private volatile Function<BackupHistory, Status> status =
             history -> new Status(0, false, history, BackupHistory.NONE);
+    private final AtomicBoolean answering = new AtomicBoolean(); // a mount that hangs takes only one thread
     private boolean closed; // guarded by this
 
     /**
@@ -86,7 +93,13 @@ public final class HistoryExchange implements AutoCloseable {
         this.cluster = cluster;
         this.calls = calls;
         this.random = random;
-        calls.handle(CALL, request -> CompletableFuture.supplyAsync(() -> answer(request), worker));
+        calls.handle(
+                CALL,
+                request -> answering.compareAndSet(false, true)
+                        ? CompletableFuture.supplyAsync(() -> answer(request), worker)
+                                .whenComplete((response, failure) -> answering.set(false))
+                        : CompletableFuture.failedFuture(
+                                new PeerCallException(Reason.REFUSED, "the backup directory is still being read")));
     }
 
     void reportWith(Function<BackupHistory, Status> source) {
@@ -149,10 +162,15 @@ public final class HistoryExchange implements AutoCloseable {
         List<BackupHistory> held = members.stream().map(Status::history).toList();
         BackupHistory visible = members.stream().map(Status::visible).reduce(BackupHistory.NONE, BackupHistory::plus);
         Position end = cluster.position(); // after the listings, so that no backup of this log is beyond it
+        Set<Long> copied = held.stream()
+                .filter(history -> isCopied(history.id(), members, visible, end))
+                .map(BackupHistory::id)
+                .collect(Collectors.toSet());
         BackupHistory next = held.stream()
-                .filter(candidate -> held.stream().allMatch(other -> serves(candidate, other, visible, end)))
+                .filter(candidate -> !copied.contains(candidate.id()))
+                .filter(candidate -> held.stream().allMatch(other -> serves(candidate, other, visible)))
                 .findFirst()
-                .orElseGet(() -> draw(held, visible, end, nowMillis));
+                .orElseGet(() -> draw(held, visible, id -> copied.contains(id) ? Position.START : end, nowMillis));
         if (next.equals(history())) {
             return members;
         }
@@ -166,22 +184,39 @@ public final class HistoryExchange implements AutoCloseable {
         return members;
     }
 
-    /** Returns whether the backups of a history that a member holds are in order if the log goes on as a candidate. */
-    private static boolean serves(BackupHistory candidate, BackupHistory held, BackupHistory visible, Position end) {
-        Position last = visible.seen().get(held.id());
-        return candidate.continues(held)
-                && (last == null
-                        || (candidate.id() == held.id() ? !last.isBeyond(end) : candidate.follows(held.id(), last)));
+    /** Returns whether another log has written a backup under an id: a clone, or this one before a volume rollback. */
+    private static boolean isCopied(long id, List<Status> members, BackupHistory visible, Position end) {
+        List<Status> holders =
+                members.stream().filter(member -> member.history.id() == id).toList();
+        long begun = holders.stream()
+                .mapToLong(member -> member.history.serial())
+                .max()
+                .orElse(0);
+        return holders.stream().anyMatch(member -> member.visible.serial() > begun)
+                || visible.seen().getOrDefault(id, Position.START).isBeyond(end);
     }
 
-    private BackupHistory draw(List<BackupHistory> held, BackupHistory visible, Position end, long nowMillis) {
+    /** Returns whether the backups of a history that a member holds are in order if the log goes on as a candidate. */
+    private static boolean serves(BackupHistory candidate, BackupHistory held, BackupHistory visible) {
+        Position last = visible.seen().get(held.id());
+        return candidate.continues(held)
+                && (last == null || candidate.id() == held.id() || candidate.follows(held.id(), last));
+    }
+
+    /** Numbers the next backup. The peers learn the number first, so that a later leader knows it. */
+    BackupHistory beginBackup() {
+        BackupHistory next = history().withSerial(history().serial() + 1);
+        adopt(next);
+        offer();
+        return next;
+    }
+
+    private BackupHistory draw(
+            List<BackupHistory> held, BackupHistory visible, LongFunction<Position> forks, long nowMillis) {
         long id = random.getAsLong() | 1;
-        BackupHistory next = new BackupHistory(id, nowMillis, Map.of(), Map.of());
+        BackupHistory next = new BackupHistory(id, 0, nowMillis, Map.of(), Map.of());
         for (BackupHistory earlier : held) {
-            // A backup is beyond its own log if the data directories were rolled back to an older copy.
-            boolean rolledBack =
-                    visible.seen().getOrDefault(earlier.id(), Position.START).isBeyond(end);
-            next = next.plus(earlier.forkedAt(rolledBack ? Position.START : end));
+            next = next.plus(earlier.forkedAt(forks.apply(earlier.id())));
         }
         Logs.of(HistoryExchange.class)
                 .atInfo()

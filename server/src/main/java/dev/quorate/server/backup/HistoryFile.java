@@ -13,14 +13,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of a member's log, in {@code member/history}. The file also has the cluster id and the member's peer
- * addresses, so that a copy of the data directory at another address does not keep the id.
+ * The history of a member's log, in {@code member/history}. The file also has the cluster id, a hash of the token and
+ * the member's peer addresses, so that a copy of the data directory with other settings does not keep the id.
  *
  * <p>All methods block, and throw {@link UncheckedIOException}. Thread-safe.
  */
@@ -29,7 +28,7 @@ public final class HistoryFile {
     private final @Nullable Path file;
     private Stored stored = new Stored(BackupHistory.NONE, 0, "");
 
-    private record Stored(BackupHistory history, long clusterId, String addresses) {}
+    private record Stored(BackupHistory history, long clusterId, String place) {}
 
     /** Reads the file in the directory {@code member}; null for a member in memory. */
     public HistoryFile(@Nullable Path member) {
@@ -59,7 +58,7 @@ public final class HistoryFile {
             Bytes message = new ProtoWriter()
                     .bytesAlways(1, next.encode())
                     .varint(2, stored.clusterId)
-                    .string(3, stored.addresses)
+                    .string(3, stored.place)
                     .toBytes();
             try {
                 DurableFiles.write(file, Checksums.append(message).toArray());
@@ -67,7 +66,7 @@ public final class HistoryFile {
                 throw new UncheckedIOException("cannot write " + file, e);
             }
         }
-        stored = new Stored(next, stored.clusterId, stored.addresses);
+        stored = new Stored(next, stored.clusterId, stored.place);
     }
 
     /** Gives up the id, since the log is about to continue as another history after an entry. */
@@ -75,29 +74,29 @@ public final class HistoryFile {
         set(get().forkedAt(end));
     }
 
-    /** Called before Raft starts with a log that ends at an entry. */
-    public synchronized void start(long clusterId, Collection<String> peerUrls, Position end) {
-        String addresses = String.join(",", new TreeSet<>(BackupOwner.addresses(peerUrls)));
+    /** Called before Raft starts with a log that ends at an entry, and with the token and the URLs of this member. */
+    public synchronized void start(long clusterId, BackupOwner member, Position end) {
+        String place = member.tokenHash() + " " + new TreeSet<>(BackupOwner.addresses(member.peerUrls()));
         if (stored.clusterId != clusterId) {
             forkAt(Position.START); // an earlier release has recovered this log, at an entry that is not known
-        } else if (!stored.addresses.equals(addresses)) {
+        } else if (!stored.place.equals(place)) {
             forkAt(end);
         }
-        stored = new Stored(get(), clusterId, addresses);
+        stored = new Stored(get(), clusterId, place);
     }
 
     private static Stored decode(Bytes message) {
         BackupHistory history = BackupHistory.NONE;
         long clusterId = 0;
-        String addresses = "";
+        String place = "";
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
             switch (in.field()) {
                 case 1 -> history = BackupHistory.decode(in.bytes());
                 case 2 -> clusterId = in.varint();
-                case 3 -> addresses = in.string();
+                case 3 -> place = in.string();
                 default -> in.skip();
             }
         }
-        return new Stored(history, clusterId, addresses);
+        return new Stored(history, clusterId, place);
     }
 }

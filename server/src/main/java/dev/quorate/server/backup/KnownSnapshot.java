@@ -57,7 +57,7 @@ public record KnownSnapshot(
 
     /** Returns the history of a cluster that is restored from this file. */
     public BackupHistory restoredHistory() {
-        return origin == null ? BackupHistory.NONE : origin.history().forkedAt(position());
+        return origin == null ? BackupHistory.RESTORED : origin.history().forkedAt(position());
     }
 
     public boolean isRestorable() {
@@ -82,9 +82,8 @@ public record KnownSnapshot(
             return "has the file " + path + ", which has other peer URLs, no name of a backup, or the alarm CORRUPT";
         }
         return "has the snapshot " + path + " of revision " + revision()
-                + (origin == null
-                        ? ""
-                        : " at index " + position().index() + " of history " + Long.toHexString(historyId()));
+                + (position().index() == 0 ? "" : " at index " + position().index())
+                + (origin == null ? "" : " of history " + Long.toHexString(historyId()));
     }
 
     public Bytes encode() {

@@ -93,7 +93,10 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
                         entries.get(kept - 1).term(), entries.get(kept - 1).index())
                 : new Position(
                         start.log().snapshot().term(), start.log().snapshot().index());
-        history.start(clusterId(), config.peers().advertiseUrls(), end);
+        history.start(
+                clusterId(),
+                BackupOwner.of(config.cluster().token(), config.peers().advertiseUrls()),
+                end);
         if (forced) {
             history.forkAt(end);
         }

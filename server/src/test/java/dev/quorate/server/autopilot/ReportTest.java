@@ -35,7 +35,7 @@ final class ReportTest {
             KnownSnapshot.Kind.NAMED,
             new BackupContent(7, new Position(2, 9), false, Set.of(1L, -1L), Set.of(1L), Bytes.utf8("hash")),
             new BackupOrigin(
-                    new BackupHistory(3, 4, Map.of(1L, new Position(1, 5)), Map.of(2L, new Position(1, 6))),
+                    new BackupHistory(3, 0, 4, Map.of(1L, new Position(1, 5)), Map.of(2L, new Position(1, 6))),
                     BackupOwner.of("token", List.of("http://a:2380")),
                     8,
                     true));

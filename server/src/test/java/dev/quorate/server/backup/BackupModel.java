@@ -171,7 +171,11 @@ final class BackupModel {
             case 5 -> next = bootstrap(old.site, old.token);
             case 6 -> next = rollBack(old);
             case 7, 8 -> addClone(restore(anyFile(), site, token));
-            case 9 -> addClone(copy(old, 10 + (int) nextSerial()));
+            case 9 -> {
+                boolean moves = random.nextBoolean();
+                int unused = 10 + (int) nextSerial();
+                addClone(copy(old, moves ? unused : old.site, moves ? old.token : "copy" + unused));
+            }
             case 10 -> addClone(recover(old, site));
             case 11 -> saveAsEarlierRelease(old);
             case 12 -> export(old);
@@ -204,8 +208,8 @@ final class BackupModel {
         return cluster;
     }
 
-    private ModelCluster continuation(ModelCluster old, int site, long clusterId, long index) {
-        ModelCluster next = new ModelCluster(this, site, old.token, clusterId);
+    private ModelCluster continuation(ModelCluster old, int site, String token, long clusterId, long index) {
+        ModelCluster next = new ModelCluster(this, site, token, clusterId);
         next.descendFrom(old, index);
         next.removed.addAll(old.removed);
         next.term = old.term + 1;
@@ -217,7 +221,8 @@ final class BackupModel {
     /** The survivor may lack the last entry. Without the autopilot, the cluster id stays. */
     private ModelCluster recover(ModelCluster old, int site) throws IOException {
         long fork = old.index - random.nextInt(2);
-        ModelCluster next = continuation(old, site, random.nextBoolean() ? old.clusterId : nextSerial(), fork);
+        ModelCluster next =
+                continuation(old, site, old.token, random.nextBoolean() ? old.clusterId : nextSerial(), fork);
         int survivor = random.nextInt(3);
         for (Node node : old.nodes) {
             if (node.number == survivor) {
@@ -232,33 +237,37 @@ final class BackupModel {
         return next;
     }
 
-    /** Starts copies of all data directories at other addresses. */
-    private ModelCluster copy(ModelCluster old, int site) throws IOException {
-        ModelCluster next = continuation(old, site, old.clusterId, old.index);
+    /** Starts copies of all data directories with other addresses or another token. */
+    private ModelCluster copy(ModelCluster old, int site, String token) throws IOException {
+        ModelCluster next = continuation(old, site, token, old.clusterId, old.index);
+        next.term = old.term;
+        next.index = old.index;
         for (Node node : old.nodes) {
             next.place(node.number, node.id, node);
         }
         return next;
     }
 
-    /** Puts older copies of all data directories back. Only a backup beyond their log can show that. */
+    /** Copies all volumes, and puts them back after the next backup. The log then grows beyond that backup. */
     private @Nullable ModelCluster rollBack(ModelCluster old) throws IOException {
-        long id = new HistoryFile(old.leader().data).get().id();
-        long last = old.leader().volume().files.values().stream()
-                .filter(file -> file.log() == old && file.historyId() == id && id != 0)
-                .mapToLong(Written::index)
-                .max()
-                .orElse(0);
-        if (last < 12
-                || old.nodes.stream()
-                        .anyMatch(node -> new HistoryFile(node.data).get().id() != id)) {
+        ModelCluster next = copy(old, old.site, old.token);
+        BackupHistory copied = new HistoryFile(old.leader().data).get();
+        old.index += 3;
+        rules.tick(old, old.leader());
+        if (old.nodes.stream().anyMatch(node -> node.down)
+                || !new BackupCatalog(old.leader().volume())
+                        .list().stream()
+                                .map(BackupCatalog.Entry::origin)
+                                .anyMatch(origin -> origin != null
+                                        && origin.history().equals(copied.withSerial(copied.serial() + 1)))) {
             return null;
         }
-        ModelCluster next = copy(old, old.site);
         next.leader = old.leader;
-        next.index = last - 9;
-        next.ancestors.put(old, next.index);
+        next.term++;
+        next.index += 9;
         rules.tick(next, started(next).leader());
+        elapsedMillis += INTERVAL.toMillis() + 120_000;
+        events.add("rolled back");
         return next;
     }
 

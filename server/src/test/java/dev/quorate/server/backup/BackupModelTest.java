@@ -32,6 +32,13 @@ class BackupModelTest {
             events.addAll(new BackupModel(seed, work.resolve("seed-" + seed)).run(BackupModel.ROUNDS));
         }
         assertThat(events)
-                .contains("own deleted", "ancestor deleted", "unrecorded deleted", "restored", "waited", "full");
+                .contains(
+                        "own deleted",
+                        "ancestor deleted",
+                        "unrecorded deleted",
+                        "restored",
+                        "waited",
+                        "full",
+                        "rolled back");
     }
 }

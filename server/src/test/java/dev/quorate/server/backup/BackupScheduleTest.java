@@ -44,7 +44,7 @@ class BackupScheduleTest {
     private static final Duration INTERVAL = Duration.ofHours(6);
 
     private static final BackupOwner OWNER = BackupOwner.of("token", List.of(TextSnapshots.peerUrl(1)));
-    private static final BackupHistory HISTORY = new BackupHistory(7, 0, Map.of(), Map.of());
+    private static final BackupHistory HISTORY = new BackupHistory(7, 0, 0, Map.of(), Map.of());
 
     @TempDir
     Path work;
@@ -52,6 +52,8 @@ class BackupScheduleTest {
     private Instant now = Instant.parse("2026-05-01T06:00:00Z");
     private boolean recovered;
     private boolean leader;
+    private List<Long> others = List.of(2L, 3L);
+    private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
     private String content = "good";
     private final CountedMetrics metrics = new CountedMetrics();
@@ -93,7 +95,7 @@ class BackupScheduleTest {
 
         @Override
         public List<Long> otherMembers() {
-            return List.of(2L, 3L);
+            return others;
         }
 
         @Override
@@ -118,6 +120,7 @@ class BackupScheduleTest {
     private final class Calls implements PeerCalls {
         @Override
         public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
+            called.add(memberId);
             Status status = peers.get(memberId);
             return status != null && name.equals(HistoryExchange.CALL)
                     ? CompletableFuture.completedFuture(status.encode().toBytes())
@@ -144,7 +147,7 @@ class BackupScheduleTest {
                 return now.toEpochMilli();
             }
         };
-        history.set(HISTORY);
+        history.set(HISTORY.withSerial(history.get().serial()));
         schedule = new BackupSchedule(
                 new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2),
                 new Cluster(),
@@ -372,8 +375,20 @@ class BackupScheduleTest {
     }
 
     @Test
+    void offersItsHistoryToANewMemberWithinSeconds() {
+        leader = true;
+        pass(Duration.ZERO);
+        pass(Duration.ofMinutes(2));
+        others = List.of(2L, 3L, 4L);
+        pass(Duration.ZERO); // it may not run yet
+        called.clear();
+        pass(Duration.ZERO);
+        assertThat(called).contains(4L);
+    }
+
+    @Test
     void adoptsAHistoryOnlyFromItsLeader() {
-        BackupHistory next = new BackupHistory(8, 0, Map.of(HISTORY.id(), new Position(1, 5)), Map.of());
+        BackupHistory next = new BackupHistory(8, 0, 0, Map.of(HISTORY.id(), new Position(1, 5)), Map.of());
         for (long caller : List.of(3L, 2L)) {
             assertThat(history.get()).isEqualTo(HISTORY);
             Objects.requireNonNull(handlers.get(HistoryExchange.CALL))
@@ -390,7 +405,7 @@ class BackupScheduleTest {
     @Test
     void reportsAnotherLiveClusterWithItsTokenAndAddresses() throws IOException {
         leader = true;
-        addBackup(OTHER, new BackupHistory(8, 0, Map.of(), Map.of()));
+        addBackup(OTHER, new BackupHistory(8, 0, 0, Map.of(), Map.of()));
         pass(Duration.ZERO);
         assertThat(files()).hasSize(2);
         assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);

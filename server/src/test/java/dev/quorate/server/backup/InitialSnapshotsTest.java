@@ -140,14 +140,16 @@ class InitialSnapshotsTest {
     }
 
     private Path recorded(int day, long index) throws IOException {
+        return recorded(day, index, new BackupHistory(7, 0, 0, Map.of(), Map.of()));
+    }
+
+    private Path recorded(int day, long index, BackupHistory history) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("backup-2026-05-0" + day + "T06-00-00Z.db"),
                 TextSnapshots.rows(Map.of(OWN, "http://old:1"), List.of(), 5, new Position(2, index), false) + index
                         + " good");
         BackupCatalog.beside(file, new TextSnapshots())
-                .addRecord(
-                        String.valueOf(file.getFileName()),
-                        new BackupOrigin(new BackupHistory(7, 0, Map.of(), Map.of()), SEEDS, 0, true));
+                .addRecord(String.valueOf(file.getFileName()), new BackupOrigin(history, SEEDS, 0, true));
         return file;
     }
 
@@ -156,6 +158,18 @@ class InitialSnapshotsTest {
         Path latest = recorded(1, 20);
         recorded(2, 10);
         assertThat(find(folder)).extracting(KnownSnapshot::path).containsExactly(latest.toString());
+    }
+
+    @Test
+    void prefersALaterHistoryUnlessItBeganEmpty() throws IOException {
+        recorded(1, 20);
+        BackupHistory empty = new BackupHistory(8, 0, 0, Map.of(), Map.of(7L, new Position(2, 20)));
+        recorded(2, 5, empty);
+        assertThat(BackupChoice.among(find(folder), SEEDS).obstacle()).contains("name the latest file");
+
+        Path restored = recorded(2, 5, empty.plus(BackupHistory.RESTORED));
+        assertThat(BackupChoice.among(find(folder), SEEDS).snapshot())
+                .returns(restored.toString(), KnownSnapshot::path);
     }
 
     @Test

@@ -120,7 +120,7 @@ final class ModelCluster {
 
         void start() {
             HistoryFile history = new HistoryFile(data);
-            history.start(clusterId, List.of(url(site, number)), position());
+            history.start(clusterId, BackupOwner.of(token, List.of(url(site, number))), position());
             schedule = new BackupSchedule(
                     new BackupConfig(Optional.of(volume().folder), BackupModel.INTERVAL, retention),
                     this,
