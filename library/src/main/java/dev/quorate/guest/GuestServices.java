@@ -98,7 +98,18 @@ public final class GuestServices {
         return executor;
     }
 
-    /** Ends all futures and streams, and the idle threads. Call it before the direct services close. Idempotent. */
+    /**
+     * Refuses new calls, and ends streams and the waits for a lock or a leadership. Other calls go on until
+     * {@link #stop}, so that the member can answer them while it closes.
+     */
+    public void drain() {
+        calls.drain(EtcdError.STOPPED.exception());
+    }
+
+    /**
+     * Ends all futures and streams, and the idle threads. Call this method or {@link #drain} before the direct services
+     * close. Idempotent.
+     */
     public void stop() {
         stop(EtcdError.STOPPED.exception());
     }
@@ -163,9 +174,9 @@ public final class GuestServices {
                 return CompletableFuture.failedFuture(e);
             }
             if (source == null) {
-                return CompletableFuture.failedFuture(calls.failure());
+                return CompletableFuture.failedFuture(calls.failure().unprocessed());
             }
-            Pending pending = new Pending(target, source);
+            Pending pending = new Pending(target, method, source);
             if (source.isDone()) {
                 source.whenComplete(pending::deliver);
             } else {
@@ -224,10 +235,12 @@ public final class GuestServices {
     private final class Pending implements OpenCalls.Call {
         final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         private final Object service;
+        private final Method method;
         private final CompletableFuture<?> source;
 
-        Pending(Object service, CompletableFuture<?> source) {
+        Pending(Object service, Method method, CompletableFuture<?> source) {
             this.service = service;
+            this.method = method;
             this.source = source;
         }
 
@@ -242,7 +255,8 @@ public final class GuestServices {
 
         void deliver(@Nullable Object value, @Nullable Throwable failure) {
             if (failure != null) {
-                result.completeExceptionally(calls.isStopped() ? calls.failure() : beforeStop(failure));
+                result.completeExceptionally(
+                        calls.isStopped() && !isAnswer(failure) ? calls.failure() : beforeStop(failure));
                 return;
             }
             Object wrapped = value;
@@ -254,6 +268,19 @@ public final class GuestServices {
             if (!result.complete(wrapped)) {
                 giveUp(wrapped);
             }
+        }
+
+        /** Returns whether a failure is the response to the request, such as a missing lease. */
+        private boolean isAnswer(Throwable failure) {
+            return EtcdException.causeOf(failure) instanceof EtcdException known
+                    && !known.isOutcomeUnknown()
+                    && known.code() != StatusCode.UNAVAILABLE
+                    && known.code() != StatusCode.UNKNOWN;
+        }
+
+        @Override
+        public boolean isDrained() {
+            return !method.getName().equals("lock") && !method.getName().equals("campaign");
         }
 
         private void giveUp(@Nullable Object value) {

@@ -12,11 +12,17 @@ final class OpenCalls {
     interface Call {
         /** Ends it with the {@linkplain OpenCalls#failure failure}. May be called twice. */
         void stop();
+
+        /** Returns whether a member that stops still answers it. */
+        default boolean isDrained() {
+            return false;
+        }
     }
 
     private final Set<Call> calls;
     private volatile EtcdException failure = EtcdError.STOPPED.exception();
     private volatile boolean stopped;
+    private volatile boolean aborted; // also the calls that are drained
 
     /** Keeps the calls in a thread-safe set, and stops them in its order. */
     OpenCalls(Set<Call> calls) {
@@ -26,7 +32,7 @@ final class OpenCalls {
     /** Adds a call, and stops it if it comes too late. */
     void add(Call call) {
         calls.add(call);
-        if (stopped) {
+        if (stopped && (aborted || !call.isDrained())) {
             call.stop();
         }
     }
@@ -44,8 +50,16 @@ final class OpenCalls {
         return failure;
     }
 
+    /** Stops the calls that a member does not answer before it stops. */
+    void drain(EtcdException cause) {
+        failure = cause;
+        stopped = true;
+        List.copyOf(calls).stream().filter(call -> !call.isDrained()).forEach(Call::stop);
+    }
+
     void stop(EtcdException cause) {
         failure = cause;
+        aborted = true;
         stopped = true;
         List.copyOf(calls).forEach(Call::stop);
     }

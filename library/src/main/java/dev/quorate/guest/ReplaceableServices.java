@@ -34,8 +34,14 @@ public final class ReplaceableServices {
         current = new GuestServices(member);
     }
 
+    /** Refuses new calls, but lets the member answer those in flight; see {@link GuestServices#drain}. */
+    public void drain() {
+        current.drain();
+    }
+
     /**
-     * Ends the calls and streams in flight, and drops the reference to the member. Call it before the member closes.
+     * Ends the calls and streams in flight, and drops the reference to the member. Call this method or {@link #drain}
+     * before the member closes.
      *
      * @param cause an {@code UNAVAILABLE} error. Later calls fail with it too, but with a certain outcome
      * @param reason explains that to the later calls; may be empty

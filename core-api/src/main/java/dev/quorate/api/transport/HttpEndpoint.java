@@ -59,6 +59,10 @@ public interface HttpEndpoint {
      */
     default void watchWorkers(StallDetector stalls) {}
 
+    /** Asks each client, with its next response, to send no further request on its connection. Must not block. */
+    @API(status = API.Status.INTERNAL)
+    default void drain() {}
+
     /** Stops the endpoint. */
     void stop();
 }

@@ -34,6 +34,11 @@ final class MemberLifecycle implements FaultHandler {
         return failure;
     }
 
+    /** Returns whether the member has become ready, and has neither failed nor been closed. */
+    boolean isServing() {
+        return ready.isDone() && !ready.isCompletedExceptionally() && !failure.isDone() && !parts.isClosed();
+    }
+
     /** Sets the autopilot that records a removal or a corruption, and returns the failure to report. */
     void reportFailureTo(UnaryOperator<Throwable> autopilot) {
         pilot = autopilot;

@@ -7,6 +7,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
@@ -22,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
+import org.slf4j.Logger;
 
 /**
  * Life cycle of a member: finds the adapters on the class path, opens storage and ports, and starts and closes the
@@ -39,6 +42,11 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class RunningMember implements AutoCloseable {
+    private static final Logger LOG = Logs.of(RunningMember.class);
+
+    /** Time for accepted requests to complete when the member stops. */
+    private static final long DRAIN_MILLIS = 2000;
+
     private final long electionMillis;
     private final MemberLifecycle lifecycle = new MemberLifecycle();
     private final MemberStartup startup;
@@ -245,8 +253,8 @@ public final class RunningMember implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership, waits briefly for calls in flight, fails pending calls, and closes the member. Concurrent
-     * calls wait until the member is closed.
+     * Transfers leadership, sends clients to other members, waits up to two seconds for accepted writes, fails the
+     * remaining calls, and closes the member. Concurrent calls wait until the member is closed.
      */
     @Override
     public void close() {
@@ -270,7 +278,24 @@ public final class RunningMember implements AutoCloseable {
                         .join();
             }
             startup.clients().drain();
+            if (running != null && lifecycle.isServing()) {
+                drain(running);
+            }
             lifecycle.close();
+        }
+    }
+
+    private void drain(Member running) {
+        try {
+            CompletableFuture.anyOf(running.drain(), lifecycle.failure()).get(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.atWarn()
+                    .addKeyValue(
+                            "pending-proposals",
+                            running.replication().proposals().size())
+                    .log("stopping before all accepted requests were answered; pending writes may still take effect");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -123,7 +123,25 @@ final class RestartingStore {
     }
 
     private void close() {
-        stopMember(EtcdError.STOPPED.exception(), "", true);
+        MemberStart latest;
+        synchronized (this) {
+            latest = start;
+            if (!closed) {
+                closed = true;
+                outage = () -> "";
+                retentions = RestartingStore::noRetention;
+                services.drain();
+            }
+        }
+        try {
+            if (latest != null) {
+                latest.abandon();
+            }
+        } finally {
+            synchronized (this) {
+                services.detach(EtcdError.STOPPED.exception(), outage.get());
+            }
+        }
     }
 
     /**

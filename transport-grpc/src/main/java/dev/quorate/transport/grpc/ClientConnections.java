@@ -7,7 +7,11 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.AttributeKey;
@@ -62,6 +66,9 @@ final class ClientConnections {
     /** A new connection counts as used for this long, since its first request may wait for a busy event loop. */
     private static final long FIRST_CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** An HTTP client that has sent no request for this long is unlikely to send one while its connection closes. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final int CLOSE_MILLIS_MAX = 1000;
     private static final String OPEN_FILES = "Max open files";
 
@@ -71,7 +78,8 @@ final class ClientConnections {
     private final MemoryShare share;
     private final Set<Entry> all = new LinkedHashSet<>();
     private final Set<Entry> silent = new LinkedHashSet<>();
-    private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ChannelGroup served = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private volatile boolean draining;
     private boolean lacksDescriptors;
     private boolean lacksMemory;
 
@@ -226,12 +234,12 @@ final class ClientConnections {
     synchronized Entry identified(Channel connection, boolean isGrpc) {
         Entry entry = connection.attr(ENTRY).get();
         silent.remove(entry);
-        if (isGrpc) {
-            grpc.add(connection);
-            if (all.contains(entry)) {
-                share.release(CONNECTION_BYTES);
-                entry.bytes -= CONNECTION_BYTES;
-            }
+        served.add(connection);
+        if (!isGrpc) {
+            connection.pipeline().addLast(new HttpDrain(entry));
+        } else if (all.contains(entry)) {
+            share.release(CONNECTION_BYTES);
+            entry.bytes -= CONNECTION_BYTES;
         }
         return entry;
     }
@@ -242,13 +250,18 @@ final class ClientConnections {
         return entry == null ? change -> {} : entry::countCalls;
     }
 
+    /** Called before gRPC shuts down its connections, which include those that speak HTTP. */
+    void drain() {
+        draining = true;
+    }
+
     /**
-     * Closes the sockets of all gRPC connections. Clients then continue their watches at another member. If the calls
-     * were cancelled instead, clients would give up.
+     * Closes the sockets of all connections. Clients then continue their watches at another member. If the calls were
+     * cancelled instead, clients would give up.
      */
-    void closeGrpc() {
-        grpc.forEach(CallGuard::abort);
-        grpc.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    void closeAll() {
+        served.forEach(CallGuard::abort);
+        served.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS_MAX);
     }
 
     /** Runs a task on the event loop of a connection, unless the server has stopped. */
@@ -257,6 +270,28 @@ final class ClientConnections {
             connection.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {
             // the connection was closed with its event loop
+        }
+    }
+
+    /** Delays the close of an HTTP connection, while the server drains, until its requests are answered. */
+    private final class HttpDrain extends ChannelOutboundHandlerAdapter {
+        private final Entry entry;
+
+        HttpDrain(Entry entry) {
+            this.entry = entry;
+        }
+
+        @Override
+        public void close(ChannelHandlerContext context, ChannelPromise promise) {
+            if (!draining || !entry.channel.isActive()) {
+                context.close(promise);
+            } else if (entry.openCalls.get() == 0
+                    && entry.channel.isWritable()
+                    && context.executor().ticker().nanoTime() - entry.usedNanos >= QUIET_NANOS) {
+                context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> context.close(promise));
+            } else {
+                context.executor().schedule(() -> close(context, promise), QUIET_NANOS, TimeUnit.NANOSECONDS);
+            }
         }
     }
 

@@ -128,6 +128,11 @@ final class HttpRelay implements HttpSide {
     }
 
     @Override
+    public void drain() {
+        endpoint.drain();
+    }
+
+    @Override
     public void stop() {
         synchronized (endpoint) {
             stopped = true;

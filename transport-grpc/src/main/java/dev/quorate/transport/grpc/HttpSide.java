@@ -20,6 +20,9 @@ interface HttpSide {
     /** Starts in the background without waiting for a connection. */
     default void startEarly() {}
 
+    /** Asks clients to send no further request on their connections. */
+    default void drain() {}
+
     /** Stops serving. */
     default void stop() {}
 }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class HttpExchange {
      * @param webSockets whether the gateway accepts WebSockets
      * @param connections returns the connection with a remote address
      * @param outboxes counts the unsent pieces of long-lived replies
+     * @param draining returns whether the server is about to stop
      */
     record Settings(
             Vertx vertx,
@@ -54,7 +56,8 @@ final class HttpExchange {
             AccessRules rules,
             boolean webSockets,
             Function<SocketAddress, Connection> connections,
-            Outboxes outboxes) {}
+            Outboxes outboxes,
+            BooleanSupplier draining) {}
 
     private static final Logger LOG = Logs.of(HttpExchange.class);
     private static final DateTimeFormatter HTTP_DATE =
@@ -229,7 +232,11 @@ final class HttpExchange {
         if (reply instanceof Page page) {
             response.putHeader("Content-Length", Integer.toString(page.body().length()));
         }
-        if (request.version() == HttpVersion.HTTP_1_0 && (reply instanceof ReplyStream || !keepsAlive())) {
+        boolean draining = settings.draining().getAsBoolean();
+        if (draining && request.version() == HttpVersion.HTTP_2) {
+            request.connection().shutdown(); // sends GOAWAY
+        } else if (draining
+                || (request.version() == HttpVersion.HTTP_1_0 && (reply instanceof ReplyStream || !keepsAlive()))) {
             response.putHeader("Connection", "close");
         }
     }

@@ -64,6 +64,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
     private @Nullable Vertx vertx;
 
     private volatile long streamsMax = Integer.MAX_VALUE;
+    private volatile boolean draining;
 
     /** Creates an endpoint that does not listen yet. */
     public VertxHttpEndpoint() {}
@@ -134,7 +135,8 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                     rules,
                     webSockets,
                     transport::connectionAt,
-                    StreamOutput.outboxes(memory));
+                    StreamOutput.outboxes(memory),
+                    () -> draining);
             listen(settings, localAddress, false);
             listen(settings, localAddress + HTTP2_SUFFIX, true);
         } catch (RuntimeException e) {
@@ -170,6 +172,11 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
             EventLoops.declare(tasks);
             stalls.watch("http_event_loop", tasks);
         }
+    }
+
+    @Override
+    public void drain() {
+        draining = true;
     }
 
     @Override

@@ -96,7 +96,8 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                 AccessRules.OF_METRICS_PORT,
                 false,
                 VertxMetricsEndpoint::connectionAt,
-                StreamOutput.outboxes(MemoryBudget.ofJvm()));
+                StreamOutput.outboxes(MemoryBudget.ofJvm()),
+                () -> false);
         try {
             for (MemberUrl url : MemberUrl.list(urls)) {
                 listen(url, tls, settings);
