@@ -22,10 +22,10 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -124,7 +124,8 @@ public final class BackupFolder implements BackupStore {
         prepare();
         removeParts();
         String name = names.next();
-        Path part = folder.resolve(name + "." + UUID.randomUUID() + partSuffix); // a clone has the same member id
+        String random = Long.toHexString(new SecureRandom().nextLong()); // a clone has the same member id
+        Path part = folder.resolve(name + "." + random + partSuffix);
         try {
             try (FileChannel file =
                     DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

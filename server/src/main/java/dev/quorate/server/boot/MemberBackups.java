@@ -20,10 +20,10 @@ import dev.quorate.server.node.Position;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.runtime.Environment;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -56,8 +56,7 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
         this.environment = environment;
         DataDir data = stored.dataDir();
         history = data == null ? new HistoryFile(null) : data.history();
-        exchange = new HistoryExchange(
-                history, this, calls, worker, () -> UUID.randomUUID().getLeastSignificantBits());
+        exchange = new HistoryExchange(history, this, calls, worker, () -> new SecureRandom().nextLong());
         Path folder = config.maintenance().backup().folder().orElse(null);
         SnapshotFormat format = environment.snapshots();
         if (folder == null) {
