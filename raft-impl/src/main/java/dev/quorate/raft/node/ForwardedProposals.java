@@ -6,6 +6,7 @@ import dev.quorate.raft.node.ProposalQueue.Proposal;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ final class ForwardedProposals {
 
     private final int waitTicksMax;
     private final Map<Key, Sent> sent = new LinkedHashMap<>(); // in the order of forwarding
+    private final Map<Proposal, Long> retried = new IdentityHashMap<>(); // with the tick of the first attempt
     private long markedTerm; // the latest term whose leader has said that it checks the term of a proposal
     private long term; // of all proposals in sent
     private long bytes;
@@ -91,9 +93,10 @@ final class ForwardedProposals {
         if (sent.containsKey(key)) {
             forget(); // the log would not show which of the two it has
         }
+        Long first = retried.isEmpty() ? null : retried.remove(proposal);
         term = leaderTerm;
         bytes += key.data.length();
-        sent.put(key, new Sent(proposal, now));
+        sent.put(key, new Sent(proposal, first == null ? now : first));
     }
 
     /** Called for each applied entry. Returns the proposals that will never be committed, in their order. */
@@ -103,6 +106,7 @@ final class ForwardedProposals {
         } else if (entry.term() > term) {
             List<Proposal> unapplied =
                     sent.values().stream().map(Sent::proposal).toList();
+            sent.values().forEach(one -> retried.put(one.proposal(), one.tick()));
             forget();
             return unapplied;
         }
@@ -114,10 +118,13 @@ final class ForwardedProposals {
     }
 
     /** Forgets the proposals whose callers have timed out. */
-    void tick() {
+    void tick(boolean queueIsEmpty) {
         now++;
         while (!sent.isEmpty() && now - sent.values().iterator().next().tick() >= waitTicksMax) {
             removeOldest();
+        }
+        if (queueIsEmpty) { // this member leads, and has appended them itself
+            retried.clear();
         }
     }
 

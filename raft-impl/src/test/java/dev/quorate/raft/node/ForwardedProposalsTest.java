@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,22 @@ final class ForwardedProposalsTest {
             cluster.settle();
         }
         transferTo(2);
+        assertThat(logged()).isEmpty();
+    }
+
+    @Test
+    void countsTheTimeoutFromTheFirstAttempt() {
+        Predicate<Message> losesProposals = message -> message.type() != MessageType.PROPOSE;
+        write(1);
+        for (long leader = 1; leader <= 2; leader++) {
+            for (int i = 0; i < ManualCluster.REQUEST_TICKS * 2 / 3; i++) {
+                cluster.tickAll();
+                cluster.settle(losesProposals);
+            }
+            cluster.node(leader).transferLeadership(3 - leader);
+            cluster.settle(leader == 1 ? losesProposals : any -> true);
+        }
+        assertThat(cluster.core(1).role()).isEqualTo(Role.LEADER);
         assertThat(logged()).isEmpty();
     }
 
