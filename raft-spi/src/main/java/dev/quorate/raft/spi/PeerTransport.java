@@ -142,8 +142,8 @@ public interface PeerTransport extends AutoCloseable {
     void removePeer(long memberId);
 
     /**
-     * Sends messages. Appends to the same member arrive in order, as do the other messages, except while connections
-     * open or close. Messages to unknown members are dropped.
+     * Sends messages. Appends to the same member arrive in order, as do proposals and the other messages, except while
+     * connections open or close. Messages to unknown members are dropped.
      *
      * @param messages any types except snapshots and {@link MessageType#isLocal() local} messages
      */

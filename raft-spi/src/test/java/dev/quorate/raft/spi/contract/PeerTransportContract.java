@@ -246,6 +246,30 @@ public abstract class PeerTransportContract {
     }
 
     @Test
+    void preservesTheOrderOfLongAndShortProposals() {
+        Member a = member(A);
+        Member b = member(B);
+        connect(a, b);
+        int count = 8;
+        Message[] proposals = new Message[count];
+        for (int i = 0; i < count; i++) {
+            Entry entry = new Entry(0, 0, EntryType.NORMAL, Bytes.wrap(new byte[i % 2 == 0 ? 300_000 + i : i]));
+            proposals[i] = Message.of(MessageType.PROPOSE)
+                    .from(A)
+                    .to(B)
+                    .term(7)
+                    .entries(List.of(entry))
+                    .build();
+        }
+        a.send(proposals);
+
+        await("all proposals", () -> b.recorder().messages().size() >= count);
+        assertThat(b.recorder().messages(message -> isOf(message, MessageType.PROPOSE)).stream()
+                        .map(message -> message.entries().get(0).data().length()))
+                .containsExactly(300_000, 1, 300_002, 3, 300_004, 5, 300_006, 7);
+    }
+
+    @Test
     void preservesAppendsWithLowerIndexOrNewTerm() {
         Member a = member(A);
         Member b = member(B);

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;
 import dev.quorate.transport.peer.OutboundMessage;
@@ -71,10 +72,15 @@ final class GrpcPeer extends RemotePeer {
 
     // ---------------------------------------------------------------- outgoing messages
 
-    /** Messages that do not fit in one frame are sent in parts, from the bulk queue. */
+    /**
+     * Messages that do not fit in one frame are sent in parts, from the bulk queue. All proposals use that queue, so
+     * that a short one does not overtake a long one.
+     */
     @Override
     protected boolean isBulk(OutboundMessage message) {
-        return super.isBulk(message) || FrameWriter.isSplit(message);
+        return super.isBulk(message)
+                || FrameWriter.isSplit(message)
+                || message.message().type() == MessageType.PROPOSE;
     }
 
     FrameWriter newWriter() {
