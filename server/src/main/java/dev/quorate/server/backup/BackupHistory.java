@@ -25,8 +25,12 @@ import org.apiguardian.api.API;
 public record BackupHistory(long id, long serial, long millis, Map<Long, Position> forks, Map<Long, Position> seen) {
     public static final BackupHistory NONE = new BackupHistory(0, 0, 0, Map.of(), Map.of());
 
+    /** Among the ancestors of each history that descends from a restore. No history has this id. */
+    private static final long RESTORE_MARK = 0;
+
     /** The history of a cluster that is restored from a file without a record. */
-    public static final BackupHistory RESTORED = new BackupHistory(0, 0, 0, Map.of(0L, Position.START), Map.of());
+    public static final BackupHistory RESTORED =
+            new BackupHistory(0, 0, 0, Map.of(RESTORE_MARK, Position.START), Map.of());
 
     /** Bounds the size of a record. The backups of a history that is forgotten stay. */
     private static final int HISTORIES_MAX = 64;
@@ -85,10 +89,11 @@ public record BackupHistory(long id, long serial, long millis, Map<Long, Positio
 
     /**
      * Returns whether this history began after another one had reached an entry. A cluster that began empty follows
-     * nothing, since it may have lost its data by accident.
+     * only its ancestors, since it may have lost its data by accident.
      */
     boolean follows(long historyId, Position entry) {
-        return inherits(historyId, entry) || (!forks.isEmpty() && reaches(seen, historyId, entry));
+        boolean related = forks.containsKey(historyId) || forks.containsKey(RESTORE_MARK);
+        return inherits(historyId, entry) || (related && reaches(seen, historyId, entry));
     }
 
     private static boolean reaches(Map<Long, Position> ends, long historyId, Position entry) {

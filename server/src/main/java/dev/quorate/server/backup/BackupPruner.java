@@ -62,6 +62,10 @@ final class BackupPruner {
 
     /** Frees space between two backups. A failure becomes a problem only if it fails a backup. */
     void tryPrune(BackupRetention retention, List<Entry> listing) {
+        BackupHistory own = retention.history();
+        if (own.seeing(BackupCatalog.records(listing)).serial() > own.serial()) {
+            return; // this log may be a copy, which only a leader can decide
+        }
         try {
             prune(retention, listing, "");
             failure = "";

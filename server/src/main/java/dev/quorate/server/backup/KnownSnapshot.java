@@ -57,7 +57,8 @@ public record KnownSnapshot(
 
     /** Returns the history of a cluster that is restored from this file. */
     public BackupHistory restoredHistory() {
-        return origin == null ? BackupHistory.RESTORED : origin.history().forkedAt(position());
+        return BackupHistory.RESTORED.plus(
+                origin == null ? BackupHistory.NONE : origin.history().forkedAt(position()));
     }
 
     public boolean isRestorable() {

@@ -167,6 +167,10 @@ class InitialSnapshotsTest {
         recorded(2, 5, empty);
         assertThat(BackupChoice.among(find(folder), SEEDS).obstacle()).contains("name the latest file");
 
+        BackupHistory forced = new BackupHistory(9, 0, 0, Map.of(), Map.of()).plus(empty.forkedAt(new Position(2, 5)));
+        recorded(2, 6, forced);
+        assertThat(BackupChoice.among(find(folder), SEEDS).snapshot()).isNull();
+
         Path restored = recorded(2, 5, empty.plus(BackupHistory.RESTORED));
         assertThat(BackupChoice.among(find(folder), SEEDS).snapshot())
                 .returns(restored.toString(), KnownSnapshot::path);
