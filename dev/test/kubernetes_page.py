@@ -125,7 +125,8 @@ class Secured:
             began = time.monotonic()
             yield
             self.assert_nothing_lost(count)
-            assert self.lock.poll() is None and self.client().keys("held/") == self.held, "the lock is lost"
+            held = self.lock.poll() is None and self.client().keys("held/") == self.held
+            assert held, f"the lock is lost; etcdctl has logged:\n{Path('lock.log').read_text()}"
             assert not self.endpoints.loop.failures, self.endpoints.loop.failures
             writes, pause = len(self.writers.acknowledged), self.writers.longest_pause(began)
             print(f"  {writes} writes so far; the longest pause was {pause:.1f} s")
