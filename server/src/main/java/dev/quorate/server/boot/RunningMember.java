@@ -289,11 +289,7 @@ public final class RunningMember implements AutoCloseable {
         try {
             CompletableFuture.anyOf(running.drain(), lifecycle.failure()).get(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.atWarn()
-                    .addKeyValue(
-                            "pending-proposals",
-                            running.replication().proposals().size())
-                    .log("stopping before all accepted requests were answered; pending writes may still take effect");
+            LOG.warn("stopping before all accepted requests were answered; pending writes may still take effect");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
