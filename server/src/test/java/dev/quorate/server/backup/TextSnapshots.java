@@ -88,7 +88,7 @@ final class TextSnapshots implements SnapshotFormat {
     private record TextFile(List<String> lines) implements SnapshotFile {
         @Override
         public long sizeBytes() {
-            return String.join("\n", lines).lastIndexOf('\n') + 1;
+            return String.join("\n", lines).lastIndexOf('\n') + 1L;
         }
 
         @Override

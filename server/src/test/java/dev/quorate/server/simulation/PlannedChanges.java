@@ -107,7 +107,7 @@ final class PlannedChanges {
                                 removing && life.host() == leaving,
                                 "a planned change fails no request",
                                 life,
-                                failure.getMessage()));
+                                failure));
     }
 
     /** Continues the change in progress, or begins the next one if the cluster is healthy. */

@@ -20,6 +20,7 @@ import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.datadir.ObservedFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -89,7 +90,7 @@ class DrainTest {
     }
 
     private boolean refusesConnections() {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return !socket.isConnected();
         } catch (IOException e) {
             return true;
