@@ -405,7 +405,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
     }
 
     private void restart() {
-        for (SimulatedMember member : all) {
+        for (SimulatedMember member : List.copyOf(all)) { // a member may be added while one waits for its disk
             retire(member);
             SimulatedLife life = member.life();
             if (life != null && life.isFailed() && !life.isBusy()) {
@@ -523,7 +523,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
 
     /**
      * Waits until all members have applied the same entries. Returns false if the last configuration change has left
-     * one member that cannot know that it is the only one.
+     * one member that cannot know that it is the only one, or a voter that cannot learn of its only peer.
      */
     private boolean awaitAgreement() {
         for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -537,12 +537,28 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
                 && invariants.state(invariants.applied()).confState().voters().size() == 1) {
             return false;
         }
+        if (!settings.times().preVote() && hasVoterThatLacksItsOnlyPeer()) {
+            return false;
+        }
         throw invariants.violated(
                 "all members converge after all repairs",
                 invariants.committed(),
                 invariants.applied(),
                 invariants.state(invariants.applied()).confState(),
                 all.stream().map(ClusterSimulation::describe).toList());
+    }
+
+    /**
+     * Such a voter sends its peer nothing, so the peer never learns its term. Without pre-vote, it raises that term
+     * with each campaign, and ignores the vote requests of a peer that campaigns less often. etcd's Raft does the same.
+     */
+    private boolean hasVoterThatLacksItsOnlyPeer() {
+        List<Long> voters = invariants.state(invariants.applied()).confState().voters();
+        return voters.size() == 2
+                && all.stream()
+                        .filter(member -> voters.contains(member.id()))
+                        .anyMatch(member ->
+                                !member.store().latest().confState().voters().containsAll(voters));
     }
 
     @Override

@@ -94,7 +94,8 @@ public final class SimulatedNetwork {
         return flights.isEmpty();
     }
 
-    void cut(long from, long to) {
+    /** Drops the messages in one direction. */
+    public void cut(long from, long to) {
         cut.add(new Link(from, to));
     }
 

@@ -135,6 +135,16 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         return simulation;
     }
 
+    /** Returns the leader, once all members have applied its log. */
+    ServerProcess awaitLeader() {
+        await("all members converge", this::agrees);
+        return all.stream()
+                .map(ServerMember::life)
+                .filter(life -> life != null && life.status().isLeader())
+                .findFirst()
+                .orElseThrow();
+    }
+
     int plannedChanges() {
         return planned == null ? 0 : planned.changes();
     }
@@ -277,12 +287,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Lets the log or the store of the leader hang during a write, for a number of tenths of a second. */
     void hangLeader(boolean store, int steps) {
-        await("all members converge", this::agrees);
-        ServerProcess leader = all.stream()
-                .map(ServerMember::life)
-                .filter(life -> life != null && life.status().isLeader())
-                .findFirst()
-                .orElseThrow();
+        ServerProcess leader = awaitLeader();
         hungDisks.serve(anyOther(leader));
         ordered = new Hang(leader, store, steps);
         for (int i = 0; i < 10; i++) { // more than the log thread applies itself
@@ -299,14 +304,18 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     @Override
     public ServerProcess anyOther(@Nullable ServerProcess hung) {
-        pass(10); // restarts crashed members
         List<ServerProcess> others = new ArrayList<>();
-        for (ServerMember member : all) {
-            ServerProcess life = member.life();
-            if (life != null && life != hung && life.isUp()) {
-                others.add(life);
-            }
-        }
+        await(
+                "another member runs",
+                () -> { // restarts crashed members, which may crash again
+                    for (ServerMember member : all) {
+                        ServerProcess life = member.life();
+                        if (life != null && life != hung && life.isUp()) {
+                            others.add(life);
+                        }
+                    }
+                    return !others.isEmpty();
+                });
         return others.get(dice(others.size()));
     }
 

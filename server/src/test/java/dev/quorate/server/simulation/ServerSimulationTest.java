@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import java.util.stream.LongStream;
@@ -49,6 +50,28 @@ final class ServerSimulationTest {
             assertThat(simulation.plannedChanges()).isGreaterThan(2);
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile planned", e);
+        }
+    }
+
+    @Test
+    void aFormerLeaderDoesNotDenyALeaseOfItsSuccessor() {
+        try (ServerSimulation simulation = ServerSimulation.withPlannedChanges(1)) {
+            simulation.pass(3_000);
+            ServerProcess former = simulation.awaitLeader();
+            ServerProcess next = simulation.anyOther(former);
+            LongStream.rangeClosed(1, 3).forEach(id -> simulation.network().cut(id, former.memberId()));
+            former.services().maintenance().moveLeader(next.memberId());
+            simulation.pass(50);
+            var grant = next.services().leases().grant(new LeaseGrantRequest(60, 7));
+            simulation.pass(50);
+            assertThat(grant).isCompleted();
+            assertThat(former.status().isLeader()).isTrue();
+
+            var renewal = former.services().leases().keepAlive(7);
+            simulation.pass(50);
+            simulation.network().heal();
+            simulation.pass(1_000);
+            assertThat(renewal).isCompletedWithValueMatching(renewed -> renewed.ttlSeconds() == 60);
         }
     }
 
