@@ -75,7 +75,8 @@
     {{- $unready := "" }}
     {{- range until (int (min $pods $replicas)) }}
       {{- $pod := printf "%s-%d" $name . }}
-      {{- if not (include "quorate.isReady" (lookup "v1" "Pod" $.Release.Namespace $pod)) }}
+      {{- $found := lookup "v1" "Pod" $.Release.Namespace $pod }}
+      {{- if or (not (include "quorate.isReady" $found)) (dig "metadata" "deletionTimestamp" "" $found) }}
         {{- $unready = $pod }}
       {{- else if $unready }}
         {{- fail (printf "%s is not ready, so restarting %s would endanger the quorum; repair %s first, or see \"Upgrade while a pod is not ready\" in the manual" $unready $pod $unready) }}
@@ -85,9 +86,9 @@
 {{- end }}
 {{- end }}
 
-{{/* Takes a pod, and is empty unless that is ready and stays. */}}
+{{/* Takes a pod, and is empty unless that is ready. */}}
 {{- define "quorate.isReady" }}
 {{- range dig "status" "conditions" list . }}
-  {{- if and (eq .type "Ready") (eq .status "True") (not $.metadata.deletionTimestamp) }}true{{ end }}
+  {{- if and (eq .type "Ready") (eq .status "True") }}true{{ end }}
 {{- end }}
 {{- end }}
