@@ -29,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -73,7 +74,10 @@ class DrainTest {
                 released.join();
             }
         });
-        EmbeddedMember member = EmbeddedMember.on(data).listen(url).start();
+        EmbeddedMember member = EmbeddedMember.on(data)
+                .settings(Map.of("unsafe-no-fsync", "true"))
+                .listen(url)
+                .start();
         members.add(member);
         return member;
     }
@@ -155,7 +159,8 @@ class DrainTest {
     void aStoreAnswersItsWritesBeforeItCloses(boolean autopilot) {
         String peers = "&name=a&initial-cluster=a=http://127.0.0.1:" + FreePort.next();
         List<CompletableFuture<PutResponse>> puts;
-        try (Quorate store = Quorate.open("file:" + work.resolve("store") + "?autopilot=" + autopilot + peers)) {
+        try (Quorate store = Quorate.open(
+                "file:" + work.resolve("store") + "?unsafe-no-fsync=true&autopilot=" + autopilot + peers)) {
             puts = IntStream.range(0, 200)
                     .mapToObj(each -> store.services().kv().put(PUT))
                     .toList();
