@@ -26,6 +26,7 @@ final class GrpcPeer extends RemotePeer {
     private final ClockDriftCheck clockDrift;
     private final Dialer dialer;
     private final CallChannel callChannel;
+    private volatile boolean hadLongProposal;
     private @Nullable PeerStream dialled;
     private @Nullable PeerStream accepted;
     private @Nullable PeerStream current; // one of the two; null if there are none
@@ -73,14 +74,18 @@ final class GrpcPeer extends RemotePeer {
     // ---------------------------------------------------------------- outgoing messages
 
     /**
-     * Messages that do not fit in one frame are sent in parts, from the bulk queue. All proposals use that queue, so
-     * that a short one does not overtake a long one.
+     * Messages that do not fit in one frame are sent in parts, from the bulk queue. After such a proposal, all
+     * proposals use that queue, so that a short one does not overtake a long one.
      */
     @Override
     protected boolean isBulk(OutboundMessage message) {
-        return super.isBulk(message)
-                || FrameWriter.isSplit(message)
-                || message.message().type() == MessageType.PROPOSE;
+        boolean split = FrameWriter.isSplit(message);
+        if (message.message().type() != MessageType.PROPOSE) {
+            return super.isBulk(message) || split;
+        } else if (split) {
+            hadLongProposal = true;
+        }
+        return hadLongProposal;
     }
 
     FrameWriter newWriter() {
