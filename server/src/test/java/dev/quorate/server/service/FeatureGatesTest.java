@@ -50,15 +50,19 @@ class FeatureGatesTest {
     @Test
     void revokesLeasesUnderLoadWithPriority() {
         try (TestMember test = leader(leases -> leases.withPriorityRevoke(true))) {
+            test.log.hold(); // a proposal of a new leader's background tasks would end the lag
             test.log.lag(5001);
             CompletableFuture<?> put = test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.utf8("v")));
             fails(put, EtcdError.REQUEST_TOO_MANY_REQUESTS);
+            test.log.resume();
             get(test.services().leases().revoke(7));
+            test.log.hold();
             test.log.lag(10_001);
             fails(test.services().leases().revoke(7), EtcdError.REQUEST_TOO_MANY_REQUESTS);
         }
         try (TestMember test = leader(leases -> leases)) {
             Leases leases = test.services().leases();
+            test.log.hold();
             test.log.lag(5001);
             fails(leases.revoke(7), EtcdError.REQUEST_TOO_MANY_REQUESTS);
         }
