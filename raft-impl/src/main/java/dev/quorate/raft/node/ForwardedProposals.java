@@ -27,7 +27,7 @@ final class ForwardedProposals {
 
     private final int waitTicksMax;
     private final Map<Key, Sent> sent = new LinkedHashMap<>(); // in the order of forwarding
-    private final Map<Proposal, Long> retried = new IdentityHashMap<>(); // with the tick of the first attempt
+    private final IdentityHashMap<Proposal, Long> retried = new IdentityHashMap<>(); // with the first attempt's tick
     private long markedTerm; // the latest term whose leader has said that it checks the term of a proposal
     private long term; // of all proposals in sent
     private long bytes;
