@@ -208,6 +208,19 @@ final class HttpExchange {
         disconnect();
     }
 
+    /** Answers a request that Netty cannot parse, such as one with a control character in its target, as etcd does. */
+    static void reject(HttpServerRequest request) {
+        if (!(request.decoderResult().cause() instanceof IllegalArgumentException)) {
+            HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request); // a line or a header is too long
+            return;
+        }
+        Page page = Page.badRequest("400 Bad Request");
+        HttpServerResponse response = request.response().setStatusCode(page.status());
+        page.headers().forEach(response::putHeader);
+        response.end(page.body().toUtf8())
+                .onComplete(sent -> request.connection().close());
+    }
+
     private void write(Page page) {
         writeHeaders(page, page.headers().containsKey("Connection"));
         if (HttpMethod.HEAD.equals(request.method())) {

@@ -159,6 +159,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         await(
                 settings.vertx()
                         .createHttpServer(options)
+                        .invalidRequestHandler(HttpExchange::reject)
                         .requestHandler(request -> HttpExchange.serve(settings, request))
                         .listen(SocketAddress.domainSocketAddress(address)),
                 START_SECONDS_MAX);

@@ -139,6 +139,7 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                         .exceptionHandler(failure -> LOG.atDebug()
                                 .addKeyValue("error", TlsOptions.reasonOf(failure))
                                 .log("metrics connection failed"))
+                        .invalidRequestHandler(HttpExchange::reject)
                         .requestHandler(request -> {
                             connections.used(request);
                             HttpExchange.serve(settings, request);
