@@ -107,7 +107,7 @@ final class MemberChecks {
     private static void gauges(Samples metrics, List<Problem> found) {
         if (metrics.value("quorate_disk_replacement_missing_bytes") > 0) {
             found.add(ProblemCode.DISK_REPLACEMENT.of(
-                    "its volume cannot hold the two copies of the store that a replacement needs"));
+                    "its volume cannot hold the two further copies of the store that a replacement needs"));
         }
         if (metrics.value("quorate_backup_directory_unusable") == 1) {
             found.add(ProblemCode.BACKUP_DIRECTORY.of("it cannot write to its backup directory"));

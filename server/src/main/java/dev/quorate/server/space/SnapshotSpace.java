@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * The disk space for a snapshot from the leader: its file, and the copy of its rows in the store.
@@ -22,14 +23,16 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     private final StorageEngine engine;
     private final Volume volume;
     private final FaultHandler faults;
+    private final Supplier<String> keptData;
     private volatile long missingBytes;
     private volatile long rejectedBytes;
     private volatile boolean lacking; // with a margin, so that a store at the limit does not flood the log
 
-    SnapshotSpace(StorageEngine engine, Volume volume, FaultHandler faults) {
+    SnapshotSpace(StorageEngine engine, Volume volume, FaultHandler faults, Supplier<String> keptData) {
         this.engine = engine;
         this.volume = volume;
         this.faults = faults;
+        this.keptData = keptData;
     }
 
     void register(Metrics metrics) {
@@ -58,17 +61,17 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
         rejectedBytes = snapshotBytes;
         IOException rejection = new IOException("the snapshot of the leader does not fit on the disk: its "
                 + snapshotBytes + " bytes and their copy in the store need " + needed + " bytes, and " + free
-                + " are free; enlarge the volume or delete other files on it, then restart this member");
+                + " are free; enlarge the volume or delete other files on it, then restart this member" + kept());
         if (volume.reserveBytes() > 0 && !temporary) {
             faults.fail(rejection); // otherwise the leader would send its whole store again and again
         }
         return rejection;
     }
 
-    /** Finds out whether this member could join again with an empty data directory. */
+    /** Finds out whether this member could join again. It keeps its present data until it has caught up. */
     void checkReplacement() {
         long needed = neededBytes(engine.uncompressedSize(), 0);
-        long available = volume.freeBytes().getAsLong() + engine.sizeOnDisk();
+        long available = volume.freeBytes().getAsLong();
         missingBytes = Math.max(0, needed - available);
         lacking = missingBytes > 0 || (lacking && available < needed + needed / 64);
     }
@@ -80,15 +83,22 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
         }
         if (rejectedBytes > 0 && !measure().test(rejectedBytes)) {
             found.add(ProblemCode.DISK_FULL.of(
-                    "snapshot", "the leader's snapshot of " + rejectedBytes + " bytes does not fit on the disk"));
+                    "snapshot",
+                    "the leader's snapshot of " + rejectedBytes + " bytes does not fit on the disk" + kept()));
         } else {
             rejectedBytes = 0;
         }
         return found;
     }
 
-    private static Problem replacement(long missingBytes) {
-        return ProblemCode.DISK_REPLACEMENT.of("this member could not be replaced: its volume lacks "
-                + (missingBytes / (1 << 20) + 1) + " MiB for a snapshot and a copy of its rows");
+    private Problem replacement(long missingBytes) {
+        return ProblemCode.DISK_REPLACEMENT.of(
+                "this member could not be replaced: its volume lacks " + (missingBytes / (1 << 20) + 1)
+                        + " MiB for a snapshot and a copy of its rows, beside the present data" + kept());
+    }
+
+    private String kept() {
+        String phrase = keptData.get();
+        return phrase.isEmpty() ? "" : "; " + phrase;
     }
 }

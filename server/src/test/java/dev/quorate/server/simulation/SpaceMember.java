@@ -197,8 +197,8 @@ final class SpaceMember {
             member = Member.restore(engine, null, received, settings, environment, new Peers(transport, this));
             applied = member.restoredIndex();
             Volume volume = new Volume(reserve(), () -> Math.max(0, disk - foreignBytes - flushedSize));
-            reclaimer =
-                    new SpaceReclaimer(member, volume, new Actions(Metrics.NONE, null), environment, received, this);
+            reclaimer = new SpaceReclaimer(
+                    member, volume, new Actions(Metrics.NONE, null), environment, received, this, () -> "");
             member.join(this);
             reclaimer.enable(() -> true);
         }

@@ -34,12 +34,13 @@ class SnapshotSpaceTest {
     private final List<Throwable> faults = new ArrayList<>();
     private long reserveBytes = MIB;
     private long freeBytes = 6 * MIB;
+    private String kept = "";
 
     @TempDir
     Path folder;
 
     private SnapshotSpace space() {
-        return new SnapshotSpace(engine, new Volume(reserveBytes, () -> freeBytes), faults::add);
+        return new SnapshotSpace(engine, new Volume(reserveBytes, () -> freeBytes), faults::add, () -> kept);
     }
 
     private void store(int mib) {
@@ -95,11 +96,25 @@ class SnapshotSpaceTest {
         SnapshotSpace space = space();
         space.register(metrics);
         store(4);
+        freeBytes = 9 * MIB;
         space.checkReplacement();
         assertThat(metrics.value("quorate_disk_replacement_missing_bytes")).isZero();
 
-        freeBytes = 3 * MIB;
+        freeBytes = 7 * MIB; // enough only if the present store were deleted first
         space.checkReplacement();
         assertThat(metrics.value("quorate_disk_replacement_missing_bytes")).isBetween(1.0 * MIB, 1.5 * MIB);
+    }
+
+    @Test
+    void namesTheDataThatWasSetAside() {
+        kept = "member.retained/7 may be deleted";
+        SnapshotSpace space = space();
+        store(4);
+        space.checkReplacement();
+
+        assertThat(space.reject(9 * MIB, false)).hasMessageEndingWith("restart this member; " + kept);
+        assertThat(space.problems())
+                .hasSize(2)
+                .allSatisfy(problem -> assertThat(problem.toString()).contains("; " + kept));
     }
 }
