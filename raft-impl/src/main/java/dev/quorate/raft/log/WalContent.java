@@ -37,6 +37,13 @@ public record WalContent(
                 : entries.get(entries.size() - 1).index();
     }
 
+    /** Returns the term of the entry at {@link #lastIndex}. */
+    public long lastTerm() {
+        return entries.isEmpty()
+                ? snapshot.term()
+                : entries.get(entries.size() - 1).term();
+    }
+
     /** Throws {@link WalDamagedException} if the log ends before the applied index of storage. */
     public void requireEntry(long applied) {
         if (applied > lastIndex()) {

@@ -11,16 +11,22 @@ import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.server.backup.HistoryFile;
+import dev.quorate.server.datadir.MemberCheck;
+import dev.quorate.server.datadir.Mounts;
+import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -32,11 +38,25 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the autopilot. The record lies inside {@code member}, so that no deletion of the data leaves its id.
+ * The files of the autopilot.
+ *
+ * <p>This class deletes data in three places:
+ *
+ * <ul>
+ *   <li>{@link #deleteAside} deletes one copy. The caller has proved that the cluster has all writes of that copy. The
+ *       record is deleted last, so an interrupted deletion is repeated. It follows no link and empties no mount.
+ *   <li>{@link #replaceLog} deletes the WAL, but only after the new one is durable. See {@link RecoveredLog}.
+ *   <li>{@link #bringBack} deletes {@code member}, but only if that has neither a log nor a store.
+ * </ul>
+ *
+ * <p>All other steps move a whole directory by one rename, to a name that does not exist. After an interruption, the
+ * data is therefore complete in one of the two places. The record lies inside that directory, so it moves with the
+ * data, and no deletion of the data leaves its id.
  *
  * <pre>
  * DATA/member/autopilot       the record
  * DATA/member.removed/ID/     a former member, until its successor ID has caught up and has all of its writes
+ * DATA/member.retained/ID/    a former member that must be kept; release 0.0.4 would delete it in member.removed
  * DATA/backup-TIME.db         the snapshot that {@code quoratectl recover} writes if the instance cannot vote
  * </pre>
  */
@@ -46,7 +66,8 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
     private final Path data;
     private final Path member;
-    private final Path aside;
+    private final Path removed;
+    private final Path retained;
     private final Supplier<Runnable> locking;
     private final Storage storage;
     private final RecoverRequests requests;
@@ -60,6 +81,9 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
         /** See {@link InstanceStore#withStore}. It takes the lock of the directory itself. */
         <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);
+
+        /** Calls {@link MemberCheck#verify} on {@code member} or a copy of it. */
+        void verify(Path folder) throws IOException;
     }
 
     /**
@@ -73,7 +97,8 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         this.storage = storage;
         this.requests = requests;
         member = data.resolve("member");
-        aside = data.resolve("member.removed");
+        removed = data.resolve("member.removed");
+        retained = data.resolve("member.retained");
         unlock = locking.get();
     }
 
@@ -186,12 +211,53 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     @Override
-    public synchronized void setAside(long id) {
+    public void verify(@Nullable String place) {
+        try {
+            storage.verify(place == null ? member : copyAt(place));
+        } catch (IOException e) {
+            throw failure("read", e);
+        }
+    }
+
+    @Override
+    public @Nullable Position readEnd(@Nullable String place) {
+        return MemberCheck.readLog(place == null ? member : copyAt(place))
+                .map(log -> new Position(log.lastTerm(), log.lastIndex()))
+                .orElse(null);
+    }
+
+    @Override
+    public void checkMovable() {
+        if (holdsData()) {
+            refuseMounts(removed, retained);
+        }
+    }
+
+    /** A rename would take a mount or a link in {@code member} along, and new data would land on another volume. */
+    private void refuseMounts(Path... others) {
+        try {
+            List<Path> mounts = new ArrayList<>(Mounts.in(member));
+            for (Path other : others) {
+                if (Mounts.isMountOrLink(other)) {
+                    mounts.add(other);
+                }
+            }
+            if (!mounts.isEmpty()) {
+                throw new AutopilotException("cannot move the data in " + member + " because of the mount points or"
+                        + " symbolic links " + mounts + ". Stop this instance, replace each by a plain directory with"
+                        + " the same files, and start it again");
+            }
+        } catch (IOException e) {
+            throw failure("read", e);
+        }
+    }
+
+    @Override
+    public synchronized void setAside(long id, boolean retain) {
+        checkMovable();
         close(); // Windows renames no folder with an open file
         try {
-            DurableFiles.createPrivateDirectories(aside);
-            DurableFiles.replace(member, aside.resolve(Long.toHexString(id)));
-            DurableFiles.syncDirectory(data);
+            move(member, retain ? retained : removed, Long.toHexString(id));
         } catch (IOException e) {
             throw failure("write to", e);
         }
@@ -199,12 +265,59 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     @Override
-    public SortedMap<String, Bytes> readAside() {
+    public synchronized String retain(String place) {
+        Path copy = copyAt(place);
+        try {
+            Path kept = copy.startsWith(retained) ? copy : move(copy, retained, String.valueOf(copy.getFileName()));
+            deleteIfEmpty(removed);
+            return kept.toString();
+        } catch (IOException e) {
+            throw failure("write to", e);
+        }
+    }
+
+    @Override
+    public synchronized void bringBack(String place, Bytes record) {
+        Path copy = copyAt(place);
+        String name = Long.toHexString(Instance.decode(record).id());
+        refuseMounts(removed, retained, copy);
+        try {
+            DurableFiles.write(copy.resolve(RECORD), record.toArray());
+            RecoverFiles.copy(member, copy);
+            close();
+            if (holdsData()) {
+                move(member, retained, name);
+            } else {
+                DurableFiles.deleteTree(member);
+            }
+            DurableFiles.replace(copy, member);
+            deleteIfEmpty(removed, retained);
+        } catch (IOException e) {
+            throw failure("write to", e);
+        }
+        unlock = locking.get();
+    }
+
+    /** Moves a directory into a parent, and returns its new path. A name that is taken gets a suffix. */
+    private static Path move(Path folder, Path parent, String name) throws IOException {
+        DurableFiles.createPrivateDirectories(parent);
+        Path target = parent.resolve(name);
+        for (int number = 2; Files.exists(target, LinkOption.NOFOLLOW_LINKS); number++) {
+            target = parent.resolve(name + "-" + number);
+        }
+        DurableFiles.replace(folder, target);
+        return target;
+    }
+
+    @Override
+    public synchronized SortedMap<String, Bytes> readAside() {
         SortedMap<String, Bytes> records = new TreeMap<>();
         try {
-            for (Path folder : list(aside)) {
-                if (Files.exists(folder.resolve(RECORD))) {
-                    records.put(folder.toString(), Bytes.wrap(Files.readAllBytes(folder.resolve(RECORD))));
+            for (Path parent : List.of(removed, retained)) {
+                for (Path copy : list(parent)) {
+                    if (Files.exists(copy.resolve(RECORD))) {
+                        records.put(copy.toString(), Bytes.wrap(Files.readAllBytes(copy.resolve(RECORD))));
+                    }
                 }
             }
             return records;
@@ -213,19 +326,40 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         }
     }
 
-    /** The record goes last, so that an interrupted deletion is repeated. */
+    private Path copyAt(String place) {
+        Path copy = data.getFileSystem().getPath(place);
+        if (!removed.equals(copy.getParent()) && !retained.equals(copy.getParent())) {
+            throw new IllegalArgumentException(place + " is not a copy that was set aside in " + data);
+        }
+        return copy;
+    }
+
     @Override
-    public void deleteAside(String place) {
-        Path folder = aside.getFileSystem().getPath(place);
+    public synchronized void deleteAside(String place) {
+        Path copy = copyAt(place);
         try {
-            for (Path file : list(folder)) {
+            for (Path mount : Mounts.in(copy)) {
+                if (!Files.isSymbolicLink(mount)) {
+                    throw new AutopilotException("cannot delete " + copy + ": unmount " + mount + " first");
+                }
+            }
+            for (Path file : Files.isSymbolicLink(copy) ? List.<Path>of() : list(copy)) {
                 if (!file.endsWith(RECORD)) {
                     DurableFiles.deleteTree(file);
                 }
             }
-            DurableFiles.deleteTree(list(aside).size() == 1 ? aside : folder);
+            DurableFiles.deleteTree(copy);
+            deleteIfEmpty(removed, retained);
         } catch (IOException e) {
-            throw failure("delete member.removed in", e);
+            throw failure("delete " + copy + " in", e);
+        }
+    }
+
+    private static void deleteIfEmpty(Path... parents) throws IOException {
+        for (Path parent : parents) {
+            if (list(parent).isEmpty() && !Mounts.isMountOrLink(parent)) {
+                Files.deleteIfExists(parent);
+            }
         }
     }
 

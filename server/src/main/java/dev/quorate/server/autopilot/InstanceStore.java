@@ -7,6 +7,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.datadir.RecoverRequests;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -44,8 +45,43 @@ public interface InstanceStore {
     /** Replaces the record and the Raft log together. The new log has the ids of the record. */
     void replaceLog(Bytes record, SurvivorLog old, StoredLog next);
 
-    /** Moves data and record to a place that is named after an id. */
-    void setAside(long id);
+    /**
+     * Reads the whole log and all rows, and changes nothing. Throws if the data is damaged or incomplete. What a crash
+     * leaves, such as a torn end of the log, is intact.
+     *
+     * @param place a key of {@link #readAside}; null for the present data, before the member starts
+     */
+    void verify(@Nullable String place);
+
+    /**
+     * Returns the last entry of the log at a place as in {@link #verify}; null without a log. Throws if it is damaged.
+     */
+    @Nullable
+    Position readEnd(@Nullable String place);
+
+    /** Throws an {@link AutopilotException} with a remedy if there is data, and it cannot be set aside. */
+    void checkMovable();
+
+    /**
+     * Moves data and record to a new place that is named after an id. Calls {@link #checkMovable} first.
+     *
+     * @param retain whether to choose a place as {@link #retain} does
+     */
+    void setAside(long id, boolean retain);
+
+    /** Sets the data aside without retaining it. */
+    default void setAside(long id) {
+        setAside(id, false);
+    }
+
+    /** Moves a copy to where no earlier release deletes it, unless it is there, and returns its new place. */
+    String retain(String place);
+
+    /**
+     * Makes a copy the present data, in three atomic steps: the copy gets a new record, the present data is retained
+     * under the id of that record, and the copy takes its place. A request of {@code recover} stays pending.
+     */
+    void bringBack(String place, Bytes record);
 
     /** Returns the records that were set aside, by their place. */
     SortedMap<String, Bytes> readAside();

@@ -27,12 +27,14 @@ import dev.quorate.server.backup.ExistingBackups;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.runtime.StartSteps;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.Threads;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -128,7 +130,13 @@ final class AutopilotSetup {
 
         @Override
         public boolean holdsStore() {
-            return DataDir.storedEngine(config.storage().dataDir()).isPresent();
+            return DataDir.holdsStore(config.storage().dataDir());
+        }
+
+        @Override
+        public void verify(Path folder) throws IOException {
+            SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
+            MemberCheck.verify(folder, name -> StorageEngines.named(name, adapters), format);
         }
 
         @Override

@@ -71,7 +71,8 @@ public final class DataDir implements AutoCloseable {
     private DataDir(Path data, @Nullable Path separateWal, Mode mode) {
         this.data = data;
         this.member = mode == Mode.READ ? member(data) : data.resolve("member");
-        this.wal = separateWal == null ? member.resolve("wal") : separateWal;
+        Path inner = mode == Mode.READ ? RecoveredLog.wal(member) : member.resolve("wal");
+        this.wal = separateWal == null ? inner : separateWal;
         this.mode = mode;
     }
 
@@ -108,15 +109,13 @@ public final class DataDir implements AutoCloseable {
                 DurableFiles.createPrivateDirectories(member);
             }
             lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process or member");
-            if (mode != Mode.READ) {
-                RecoveredLog.install(member);
-            }
             if (mode == Mode.CREATE) {
                 DurableFiles.createPrivateDirectories(wal);
                 DurableFiles.createPrivateDirectories(snap());
             }
             lockLog();
             if (mode != Mode.READ) {
+                RecoveredLog.install(member);
                 ConvertedStore.install(member);
                 maybeCleanUp();
             }
@@ -477,9 +476,19 @@ public final class DataDir implements AutoCloseable {
         return Files.exists(member(data));
     }
 
+    /** Returns whether a data directory has a store. An empty directory, such as a new mount, is none. */
+    static boolean holdsStore(Path data) {
+        String engine = storedEngine(data).orElse(null);
+        try {
+            return engine != null && !StoreFolders.isEmpty(member(data), engine);
+        } catch (IOException e) {
+            throw new BootException("cannot list " + member(data) + ": " + FailureText.of(e), e);
+        }
+    }
+
     /** Returns whether the configured log directory contains a log. */
     static boolean holdsLog(StorageConfig config) {
-        return newestLogFile(config.walDir().orElse(member(config.dataDir()).resolve("wal")))
+        return newestLogFile(config.walDir().orElse(RecoveredLog.wal(member(config.dataDir()))))
                 .isPresent();
     }
 

@@ -46,6 +46,19 @@ public final class RecoverFiles implements RecoverRequests {
         result = member.resolve("recover.result");
     }
 
+    /**
+     * Replaces the files in a directory that will become {@code member} by the present ones. A request keeps its age.
+     */
+    public static void copy(Path member, Path next) throws IOException {
+        for (String name : List.of("recover.check", "recover.yes", "recover.result")) {
+            Files.deleteIfExists(next.resolve(name));
+            if (Files.exists(member.resolve(name))) {
+                DurableFiles.write(next.resolve(name), Files.readAllBytes(member.resolve(name)));
+                Files.setLastModifiedTime(next.resolve(name), Files.getLastModifiedTime(member.resolve(name)));
+            }
+        }
+    }
+
     public Path fileOf(Request request) {
         return member.resolve(request == Request.CHECK ? "recover.check" : "recover.yes");
     }

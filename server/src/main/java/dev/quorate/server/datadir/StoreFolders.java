@@ -59,7 +59,7 @@ public final class StoreFolders {
     }
 
     /** Returns whether an engine has only a directory without files. */
-    static boolean isEmpty(Path member, String engine) throws IOException {
+    public static boolean isEmpty(Path member, String engine) throws IOException {
         Path store = store(member, engine);
         return Files.isDirectory(store) && files(store).isEmpty();
     }

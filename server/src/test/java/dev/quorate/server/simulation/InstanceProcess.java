@@ -42,6 +42,7 @@ import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.node.Position;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
@@ -414,7 +415,30 @@ final class InstanceProcess extends SimulatedProcess {
         }
 
         @Override
-        public void setAside(long id) {
+        public void verify(@Nullable String place) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public @Nullable Position readEnd(@Nullable String place) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void checkMovable() {}
+
+        @Override
+        public String retain(String place) {
+            return place;
+        }
+
+        @Override
+        public void bringBack(String place, Bytes record) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void setAside(long id, boolean retain) {
             change(() -> {
                 rules.setsAside(InstanceProcess.this);
                 directory.asides.put(

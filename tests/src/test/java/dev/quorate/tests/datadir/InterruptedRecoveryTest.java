@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
-import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -18,17 +17,15 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.DataDir;
-import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,56 +42,43 @@ class InterruptedRecoveryTest {
         return new Member(id, "m" + id, List.of("http://m" + id + ":2380"), List.of(), false);
     }
 
-    private static Bytes record(long clusterId) {
+    static Bytes record(long clusterId) {
         return new ProtoWriter()
                 .bytes(1, MemberRecords.encode(member(1)))
                 .varint(3, clusterId)
                 .toBytes();
     }
 
-    private static InstanceFolder open(Path data) {
-        InstanceFolder.Storage unused = new InstanceFolder.Storage() {
-            @Override
-            public boolean holdsLog() {
-                return true;
-            }
-
-            @Override
-            public boolean holdsStore() {
-                return true;
-            }
-
-            @Override
-            public <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
-                throw new UnsupportedOperationException();
-            }
-        };
-        return new InstanceFolder(data, () -> DataDir.open(data, null)::close, unused, new RecoverFiles(data, () -> 0));
-    }
-
     private static WalContent log(Path data) {
         return Wal.read(data.resolve("member/wal")).orElseThrow();
     }
 
-    @Test
-    void leavesTheOldOrTheNewHistoryWithTheWholeLog() throws IOException {
-        try (InstanceFolder folder = open(root);
+    private SurvivorLog createOldLog() {
+        try (InstanceFolder folder = InstanceFolderTest.open(root);
                 Wal wal = Wal.create(
                         WalOptions.of(root.resolve("member/wal"), root.resolve("member/snap"), Bytes.EMPTY), 1, OLD)) {
             folder.write(record(OLD));
             wal.append(RaftBootstrap.of(List.of(member(1), member(2))).bootstrap(), new HardState(1, 0, 2));
             wal.append(List.of(UNCOMMITTED), new HardState(2, 2, 2));
         }
-        SurvivorLog old = new SurvivorLog(1, OLD, RaftBootstrap.of(log(root)).log(), 0, Membership.of(List.of()));
+        return new SurvivorLog(1, OLD, RaftBootstrap.of(log(root)).log(), 0, Membership.of(List.of()));
+    }
+
+    @Test
+    void leavesTheOldOrTheNewHistoryWithTheWholeLog() throws IOException {
+        SurvivorLog old = createOldLog();
         Interruptions.Step recover = data -> {
-            try (InstanceFolder folder = open(data)) {
+            try (InstanceFolder folder = InstanceFolderTest.open(data)) {
                 folder.replaceLog(record(NEW), old, old.wholeAlone());
             }
         };
         Set<Long> outcomes = new TreeSet<>();
 
         Interruptions.of(root, recover).forEach(data -> {
-            try (InstanceFolder folder = open(data)) {
+            try (DataDir unchanged = DataDir.openReadOnly(data, null)) {
+                assertThat(Wal.read(unchanged.wal()).orElseThrow().entries()).contains(UNCOMMITTED);
+            }
+            try (InstanceFolder folder = InstanceFolderTest.open(data)) {
                 long clusterId =
                         Instance.decode(Objects.requireNonNull(folder.read())).clusterId();
                 outcomes.add(clusterId);
@@ -108,5 +92,34 @@ class InterruptedRecoveryTest {
             assertThat(root.resolve("member").toFile().list()).noneMatch(name -> name.startsWith("recovered"));
         });
         assertThat(outcomes).containsExactly(OLD, NEW);
+    }
+
+    @Test
+    void keepsTheLogOnItsOwnDisk(@TempDir Path disk) throws IOException {
+        Path link = Files.createDirectory(root.resolve("member")).resolve("wal");
+        Files.createSymbolicLink(link, disk);
+        Files.createDirectory(disk.resolve("lost+found"));
+        SurvivorLog old = createOldLog();
+
+        try (InstanceFolder folder = InstanceFolderTest.open(root)) {
+            folder.replaceLog(record(NEW), old, old.wholeAlone());
+        }
+
+        assertThat(link).isSymbolicLink();
+        assertThat(disk.resolve("lost+found")).exists();
+        assertThat(Wal.read(disk).orElseThrow().clusterId()).isEqualTo(NEW);
+    }
+
+    @Test
+    void finishesTheRecoveryOfAnEarlierReleaseThatHasEmptiedTheDisk(@TempDir Path disk) throws IOException {
+        createOldLog();
+        Path wal = root.resolve("member/wal");
+        Files.move(wal, Files.createDirectory(root.resolve("member/recovered")).resolve("wal"));
+        Files.createSymbolicLink(wal, disk);
+
+        DataDir.open(root, null).close();
+
+        assertThat(Wal.read(disk).orElseThrow().entries()).contains(UNCOMMITTED);
+        assertThat(root.resolve("member/recovered")).doesNotExist();
     }
 }
