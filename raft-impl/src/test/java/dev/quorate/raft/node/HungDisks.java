@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.core.RaftCore;
+import dev.quorate.raft.simulation.FairElections;
 import dev.quorate.raft.simulation.SimulatedWorker;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Consensus.DropReason;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * connected and has working disks, these voters answer requests, and the member with the hung disk is not their leader.
  *
  * <p>At first all other faults continue. Then they are repaired, and the rules must hold after some election timeouts.
- * Afterwards the run continues.
+ * The second half of that time has {@link FairElections}. Afterwards the run continues.
  */
 final class HungDisks {
     private static final int ONE_OF_BLOCKS = 600;
@@ -44,6 +45,7 @@ final class HungDisks {
     private final Cluster cluster;
     private final World world;
     private final int electionTicks;
+    private final FairElections fairElections = new FairElections();
     private int checked;
 
     HungDisks(Cluster cluster, World world, int electionTicks) {
@@ -84,6 +86,7 @@ final class HungDisks {
         checked++;
         for (SimulatedLife life : healthy) {
             awaitAnswers(hung, life, confState);
+            fairElections.end();
         }
         boolean stalled = hung.workers().stream()
                 .anyMatch(worker -> worker.isCurrent() && !worker.name().contains("snapshot"));
@@ -149,6 +152,10 @@ final class HungDisks {
         for (int i = 0; i < ELECTIONS_MAX * electionTicks && node != null; i++) {
             if (world.history().answeredWrites() > writes && read[0]) {
                 return;
+            }
+            if (2 * i >= ELECTIONS_MAX * electionTicks) {
+                fairElections.begin(
+                        healthy(hung, confState), voter -> voter.member().disk());
             }
             if (i % electionTicks == 0) {
                 asked.clients().write(node, 1);

@@ -72,7 +72,7 @@ final class SimulatedLife extends SimulatedProcess {
                 machine,
                 world.transport(this),
                 ticker,
-                world::dice,
+                random(world),
                 this::thread,
                 new Listener());
         try {

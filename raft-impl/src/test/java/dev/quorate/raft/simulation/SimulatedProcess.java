@@ -3,6 +3,7 @@ package dev.quorate.raft.simulation;
 
 import dev.quorate.raft.node.Workers;
 import dev.quorate.raft.spi.PeerTransport;
+import dev.quorate.raft.spi.Random;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public abstract class SimulatedProcess {
     private boolean dead;
     private int receiving; // number of snapshots being received
     private int crashIn; // number of calls until the process dies; 0 for never
+    private FairElections.Delays delays = FairElections.Delays.ANY;
 
     /**
      * Creates a process.
@@ -128,6 +130,24 @@ public abstract class SimulatedProcess {
         requireAlive();
         block();
         requireAlive();
+    }
+
+    /**
+     * Returns the source of random numbers for the Raft node of this process.
+     *
+     * @param chance the random numbers of the simulation
+     * @return the same numbers, except during {@link FairElections}
+     */
+    public final Random random(Chance chance) {
+        return bound -> switch (delays) {
+            case ANY -> chance.dice(bound);
+            case SHORTEST -> 0;
+            case UPPER_HALF -> (bound + chance.dice(bound)) / 2;
+        };
+    }
+
+    final void delays(FairElections.Delays next) {
+        delays = next;
     }
 
     final void receiving(int more) {

@@ -3,6 +3,8 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.raft.simulation.FairElections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * them must not expire, neither during the hang nor afterwards.
  */
 final class HungDisks {
-    /** Maximum time without a response. Several elections in a row may fail by split votes. */
+    /** Maximum time without a response. Its second half has {@link FairElections}. */
     private static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20 * ServerSettings.ELECTION_MILLIS);
 
     /**
@@ -37,12 +39,16 @@ final class HungDisks {
 
         /** Returns a running member other than the given one. */
         ServerProcess anyOther(@Nullable ServerProcess hung);
+
+        /** Returns all running members other than the given one. */
+        List<ServerProcess> others(@Nullable ServerProcess hung);
     }
 
     private final Cluster cluster;
     private final ServerWorld world;
     private final KvClients kv;
     private final Client client;
+    private final FairElections fairElections = new FairElections();
     private @Nullable Session session;
     private int checked;
     private long lastLease = 1_000_000; // higher than the lease ids of other clients
@@ -87,6 +93,7 @@ final class HungDisks {
         if (begun != null) {
             session = null;
             begun.run(STEPS_AFTERWARDS);
+            fairElections.end();
         }
     }
 
@@ -185,6 +192,11 @@ final class HungDisks {
             long now = world.nanos();
             written = kv.acknowledged() > acknowledged ? now : written;
             acknowledged = kv.acknowledged();
+            if (2 * (now - Math.min(read, written)) >= SILENCE_NANOS_MAX) {
+                fairElections.begin(cluster.others(hung), voter -> voter.host().disk());
+            } else {
+                fairElections.end();
+            }
             world.rules()
                     .require(
                             now - read < SILENCE_NANOS_MAX && now - written < SILENCE_NANOS_MAX,

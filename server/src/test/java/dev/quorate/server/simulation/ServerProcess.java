@@ -101,7 +101,7 @@ final class ServerProcess extends SimulatedProcess {
                         received,
                         new Peers(transport, calls),
                         ticks,
-                        world::dice,
+                        random(world),
                         this::worker),
                 null);
         Member restored = assembly.member();

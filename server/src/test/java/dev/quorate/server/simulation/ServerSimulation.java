@@ -304,19 +304,21 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     @Override
     public ServerProcess anyOther(@Nullable ServerProcess hung) {
-        List<ServerProcess> others = new ArrayList<>();
-        await(
-                "another member runs",
-                () -> { // restarts crashed members, which may crash again
-                    for (ServerMember member : all) {
-                        ServerProcess life = member.life();
-                        if (life != null && life != hung && life.isUp()) {
-                            others.add(life);
-                        }
-                    }
-                    return !others.isEmpty();
-                });
+        await("another member runs", () -> !others(hung).isEmpty()); // restarts crashed members, which may crash again
+        List<ServerProcess> others = others(hung);
         return others.get(dice(others.size()));
+    }
+
+    @Override
+    public List<ServerProcess> others(@Nullable ServerProcess hung) {
+        List<ServerProcess> others = new ArrayList<>();
+        for (ServerMember member : all) {
+            ServerProcess life = member.life();
+            if (life != null && life != hung && life.isUp()) {
+                others.add(life);
+            }
+        }
+        return others;
     }
 
     private void note(long... values) {
