@@ -13,6 +13,7 @@ import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
+import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.ListenerSettings;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -25,6 +26,7 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +152,31 @@ class ClientPortTest {
                 .isEqualTo("INTERNAL: grpc: error unmarshalling request: " + malformed);
         assertThat(member.failure("etcdserverpb.KV/RangeStream", cut))
                 .isEqualTo("INTERNAL: grpc: failed to unmarshal the received message: " + malformed);
+    }
+
+    @Test
+    void rejectsMalformedMessagesAlikeIfCallsAreLogged() throws IOException {
+        byte[] cut = {10, 5, 1};
+        CallMonitoring logsEachCall = new CallMonitoring(Duration.ofNanos(-1), false, CallMonitoring.NONE.clock());
+        ListenerSettings usual = new ListenerSettings(List.of("http://127.0.0.1:0"), 4096, 100, 1, 1L << 40, 1L << 40);
+        ListenerSettings settings = new ListenerSettings(
+                usual.clientUrls(),
+                usual.httpSettings(),
+                null,
+                false,
+                4096,
+                100,
+                usual.keepAlive(),
+                logsEachCall,
+                false);
+
+        try (FakeMember logging = new FakeMember(settings)) {
+            for (String method : List.of("Range", "Put", "DeleteRange", "Txn")) {
+                assertThat(logging.failure("etcdserverpb.KV/" + method, cut))
+                        .as(method)
+                        .startsWith("INTERNAL: grpc: error unmarshalling request: ");
+            }
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@
 package dev.quorate.wire.rpc;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.message.RequestText;
 import dev.quorate.api.model.DeleteRangeResponse;
@@ -87,7 +88,7 @@ public final class CallStats {
      * @param rpc name of the RPC, such as {@code etcdserverpb.KV/Put}
      * @param remote address of the client
      * @param startNanos time at which the call started
-     * @param request its request, encoded
+     * @param request its request, encoded; may be malformed
      * @param response its response; null if it has failed
      * @param responseBytes size of the encoded response; 0 if it has failed
      * @return names and values for the log line {@code request stats}, in order
@@ -95,7 +96,12 @@ public final class CallStats {
     public Map<String, Object> describe(
             String rpc, String remote, long startNanos, Bytes request, @Nullable Object response, int responseBytes) {
         long nanos = clock.monotonicNanos() - startNanos;
-        Sizes sizes = sizesOf(rpc, request, response, responseBytes);
+        Sizes sizes;
+        try {
+            sizes = sizesOf(rpc, request, response, responseBytes);
+        } catch (MalformedProtoException e) {
+            sizes = new Sizes(0, request.length(), 0, responseBytes, "malformed request: " + e.getMessage());
+        }
         Map<String, Object> values = new LinkedHashMap<>();
         values.put(
                 "start time",
