@@ -1,0 +1,48 @@
+# This workflow is checked with actionlint, but has never run on GitHub.
+name: Nightly
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  nightly:
+    runs-on: ubuntu-24.04
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init # the fault tests create network namespaces and mounts, and leave orphans to reap
+    timeout-minutes: 350
+    env:
+      ETCD_PEERS: /opt/etcd-peers
+      CACHED: |
+        /opt/etcd-peers
+        /root/.m2/repository
+        /go/pkg/mod
+    steps:
+      - uses: actions/checkout@v5
+      - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache/restore@v4
+        id: cache
+        with:
+          path: ${{ env.CACHED }}
+          key: nightly-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd', '.github/workflows/nightly.yml') }}
+          restore-keys: nightly-
+      - run: dev/install-etcd 3.7.5 3.6.16 3.5.35
+        id: etcd
+      - run: dev/test/nightly --time 5h
+      - uses: actions/cache/save@v4 # also after a failed suite
+        if: ${{ !cancelled() && steps.etcd.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+        with:
+          path: ${{ env.CACHED }}
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with:
+          name: logs
+          path: |
+            target/nightly
+            target/fuzz/*/log
+            target/fuzz/*/found
+            tests/target/failsafe-reports
