@@ -82,7 +82,9 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
         }
         Meta found = first == null || (second != null && second.transaction > first.transaction) ? second : first;
         if (found == null) {
-            throw file.wrong("is not a bbolt file: neither page 0 nor page 1 is a valid meta page");
+            throw isGarbled(file, fileBytes, 0, 0) || isGarbled(file, fileBytes, Layout.PAGE_BYTES, 1)
+                    ? file.damaged("neither page 0 nor page 1 is an intact meta page")
+                    : file.wrong("is not a bbolt file: neither page 0 nor page 1 is a valid meta page");
         }
         if (found.pages < 3 || found.pages > fileBytes / found.pageBytes) {
             throw file.wrong("is truncated: it has " + fileBytes + " bytes instead of "
@@ -98,6 +100,20 @@ record Meta(int pageBytes, long root, long freeList, long pages, long transactio
         }
         Meta meta = read(file.read(offset, bytes), id);
         return meta == null || meta.pageBytes * id != offset ? null : meta;
+    }
+
+    /** Returns whether bytes were written as a meta page of this version, and have changed since. */
+    private static boolean isGarbled(PageSource file, long fileBytes, long offset, long id) {
+        int at = Layout.PAGE_HEADER_BYTES;
+        if (offset + at + BYTES > fileBytes) {
+            return false;
+        }
+        byte[] page = file.read(offset, at + BYTES);
+        boolean known = Layout.readInt(page, at) == MAGIC && Layout.readInt(page, at + 4) == VERSION;
+        boolean headed = Layout.readLong(page, 0) == id && Layout.readShort(page, Layout.FLAGS_AT) == Layout.META;
+        Layout.writeInt(page, at, (int) MAGIC); // if these two have changed, the checksum still proves the format
+        Layout.writeInt(page, at + 4, (int) VERSION);
+        return Layout.readLong(page, at + 56) == checksum(page, at) ? !(known && headed) : known;
     }
 
     /** Returns the FNV-1a hash of the bytes before the checksum. */

@@ -122,6 +122,11 @@ final class Store implements PageSource, AutoCloseable {
         }
 
         @Override
+        public RuntimeException damaged(String what) {
+            return Store.this.damaged(what);
+        }
+
+        @Override
         public RuntimeException wrong(String what) {
             return Store.this.wrong(what);
         }

@@ -13,6 +13,7 @@ import dev.quorate.api.storage.ChecksumException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +71,22 @@ class DamageTest {
         Path file = Files.write(folder.resolve("snapshot"), withChecksums);
 
         assertThat(Contents.read(file).rows.get("key")).hasSize(4);
+    }
+
+    /** The offsets are those of the page number, the flags, magic, version, page size, transaction and checksum. */
+    @Test
+    void reportsTwoGarbledMetaPagesOfAStoreAsAChecksumFailure() throws IOException {
+        for (int offset : new int[] {0, 8, 16, 20, 24, 64, 72}) {
+            byte[] changed = bytes.clone();
+            changed[offset] ^= 0x40;
+            changed[PAGE + offset] ^= 0x40;
+            Files.write(folder.resolve("db"), changed);
+
+            assertThatThrownBy(() -> new BboltEngineProvider().open(folder, List.of()))
+                    .as("byte %d", offset)
+                    .hasMessageContaining("is damaged: neither page 0 nor page 1")
+                    .matches(ChecksumException::isIn);
+        }
     }
 
     private void refuses(String message) throws IOException {

@@ -64,17 +64,21 @@ final class SummedBlocks {
                         (first + i) * BLOCK,
                         actual,
                         stored);
-                boolean knownFormat = isIntact(0) || isIntact(file.size() / BLOCK - 1);
-                throw knownFormat ? new ChecksumException(text, null) : new IOException(text);
+                throw hasIntactBlock() ? new ChecksumException(text, null) : new IOException(text);
             }
         }
         return blocks;
     }
 
-    /** Returns whether a block has its checksum, which no block of a file in another format has. */
-    private boolean isIntact(long number) throws IOException {
+    /** Returns whether any block has its checksum, which no block of a file in another format has. */
+    private boolean hasIntactBlock() throws IOException {
         ByteBuffer block = ByteBuffer.allocate(BLOCK);
-        return file.read(block, number * BLOCK) == BLOCK && block.getInt(CONTENT) == sum(number, block.array(), 0);
+        for (long number = 0; file.read(block.clear(), number * BLOCK) == BLOCK; number++) {
+            if (block.getInt(CONTENT) == sum(number, block.array(), 0)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Reads content. All of it must be in the file. */

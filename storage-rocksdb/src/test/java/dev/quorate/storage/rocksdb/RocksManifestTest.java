@@ -109,6 +109,13 @@ final class RocksManifestTest {
     }
 
     @Test
+    void reportsAWrongChecksumOfTheLastRecord() throws IOException {
+        whole[whole.length - 1] ^= 1;
+        Files.write(manifest, whole);
+        assertThatThrownBy(this::open).matches(ChecksumException::isIn);
+    }
+
+    @Test
     void acceptsAnIncompleteLastRecord() throws IOException {
         int last = records.get(records.size() - 1);
         for (int length = last; length < whole.length; length++) {

@@ -13,6 +13,7 @@ import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -101,6 +102,20 @@ class RocksTablesTest {
                 assertThatThrownBy(() -> engine.write(new WriteBatch(), 2)).matches(ChecksumException::isIn);
             }
         }
+    }
+
+    /** RocksDB parses the properties of a table before it verifies their checksum. */
+    @Test
+    void reportsAGarbledPropertyAsAChecksumFailure() throws IOException {
+        Path file;
+        try (RocksEngine engine = filled()) {
+            file = Path.of(directory + engine.db().getLiveFilesMetaData().get(0).fileName());
+        }
+        byte[] table = Files.readAllBytes(file);
+        table[new String(table, StandardCharsets.ISO_8859_1).indexOf("raw.key.size")] = 'a';
+        Files.write(file, table);
+        assertThatThrownBy(() -> new RocksEngineProvider().open(directory, BUCKETS))
+                .matches(ChecksumException::isIn);
     }
 
     @Test
