@@ -61,12 +61,29 @@ public record AutopilotDecision(
             return Optional.of("the leader has no contact with a majority of the voters");
         }
         return voters.stream()
-                .filter(peer -> !isSeed(peer.member))
+                .filter(peer -> !isSeed(peer.member) && !isSuperseded(peer))
                 .findFirst()
-                .map(peer -> "voter " + describe(peer.member)
-                        + (seeds.containsKey(peer.member.name())
-                                ? " has other peer URLs in initial-cluster: finish the change of the URLs on all instances"
-                                : " is not in initial-cluster: add it there on all instances, or remove the member"));
+                .map(peer -> "voter " + describe(peer.member) + mismatch(peer.member));
+    }
+
+    private String mismatch(Member voter) {
+        List<String> urls = seeds.get(voter.name());
+        String id = Long.toHexString(voter.id());
+        return urls == null
+                ? " is not in initial-cluster: add it there on all instances, or run \"quoratectl member remove " + id
+                        + "\""
+                : " has other peer URLs in initial-cluster: run \"quoratectl member update " + id + " --peer-urls="
+                        + String.join(",", urls) + "\" and restart it with those URLs. If its data is lost, start it"
+                        + " empty with those URLs, or run \"quoratectl member remove " + id + "\"";
+    }
+
+    /**
+     * Returns whether a voter is silent, and the seed of its name asks to join. It was lost during a change of URLs.
+     */
+    private boolean isSuperseded(Peer voter) {
+        return voter.silentMillis >= stableMillis
+                && applicants.stream()
+                        .anyMatch(applicant -> applicant.name().equals(voter.member.name()) && isSeed(applicant));
     }
 
     /** Returns why an applicant has to wait. */

@@ -120,6 +120,31 @@ final class AutopilotDecisionTest {
         assertThat(view.obstacle().orElseThrow()).contains("x (7 at http://x) is not in initial-cluster");
     }
 
+    @Test
+    void replacesASeedThatWasLostWithItsOldUrls() {
+        Member old = new Member(3, "c", List.of("http://old"), List.of(), false);
+        assertThat(change(view(List.of(NEW_C), up(A), up(B), silent(old, STABLE))))
+                .contains(new Remove(3));
+
+        Member elsewhere = new Member(4, "c", List.of("http://other"), List.of(), true);
+        for (AutopilotDecision waiting : List.of(
+                view(List.of(NEW_C), up(A), up(B), up(old)),
+                view(List.of(NEW_C), up(A), up(B), silent(old, STABLE - 1)),
+                view(List.of(elsewhere, learner(6, "b"), D), up(A), up(B), silent(old, STABLE)))) {
+            assertThat(change(waiting)).isEmpty();
+            assertThat(waiting.obstacle().orElseThrow())
+                    .contains("member update 3 --peer-urls=http://c", "member remove 3");
+        }
+    }
+
+    @Test
+    void replacesNoSeedWhileAnotherVoterHasOldUrls() {
+        Member oldB = new Member(2, "b", List.of("http://old-b"), List.of(), false);
+        Member oldC = new Member(3, "c", List.of("http://old-c"), List.of(), false);
+        assertThat(change(view(List.of(NEW_C), up(A), up(oldB), silent(oldC, STABLE))))
+                .isEmpty();
+    }
+
     private static AutopilotDecision view(List<Member> applicants, Peer... peers) {
         Map<String, List<String>> seeds = Map.of("a", A.peerUrls(), "b", B.peerUrls(), "c", C.peerUrls());
         return new AutopilotDecision(seeds, List.of(peers), applicants, 1, STABLE, REMOVE_AFTER);
