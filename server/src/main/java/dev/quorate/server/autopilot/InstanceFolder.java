@@ -338,10 +338,9 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     public synchronized void deleteAside(String place) {
         Path copy = copyAt(place);
         try {
-            for (Path mount : Mounts.in(copy)) {
-                if (!Files.isSymbolicLink(mount)) {
-                    throw new AutopilotException("cannot delete " + copy + ": unmount " + mount + " first");
-                }
+            List<Path> mounts = Mounts.pointsIn(copy);
+            if (!mounts.isEmpty()) {
+                throw new AutopilotException("cannot delete " + copy + ": unmount " + mounts + " first");
             }
             for (Path file : Files.isSymbolicLink(copy) ? List.<Path>of() : list(copy)) {
                 if (!file.endsWith(RECORD)) {

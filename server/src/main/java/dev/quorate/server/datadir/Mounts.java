@@ -32,6 +32,11 @@ public final class Mounts {
         return found;
     }
 
+    /** Returns only the mount points of {@link #in}. */
+    public static List<Path> pointsIn(Path root) throws IOException {
+        return in(root).stream().filter(path -> !Files.isSymbolicLink(path)).toList();
+    }
+
     /** Returns whether a path is a mount point or a symbolic link. It need not exist. */
     public static boolean isMountOrLink(Path path) throws IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {

@@ -23,6 +23,7 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.V2StoreRecord;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.Mounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -133,6 +134,15 @@ public final class MemberImport implements AutoCloseable {
         Path kept = DataDir.keptMember(data);
         if (Files.exists(kept) && Files.exists(data.resolve("member"))) {
             throw new IllegalArgumentException(kept + " exists: the member was migrated before");
+        }
+        try { // they would move with the old data, and hide the new data when they are mounted again
+            List<Path> mounts = Mounts.pointsIn(data.resolve("member"));
+            if (!mounts.isEmpty()) {
+                throw new IllegalArgumentException("cannot move the old data to " + kept + " because of the mount"
+                        + " points " + mounts + ": replace each by a plain directory with the same files");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read data dir " + data, e);
         }
     }
 
