@@ -39,7 +39,18 @@
           <protocVersion>${protobuf.version}</protocVersion>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
         </configuration>
-        <executions><execution><id>messages</id><goals><goal>generate</goal></goals></execution></executions>
+        <executions>
+          <execution><id>messages</id><goals><goal>generate</goal></goals></execution>
+          <execution>
+            <!-- Only a test reads this descriptor, to compare the file with the server's own encoding. -->
+            <id>autopilot</id><goals><goal>generate-test</goal></goals>
+            <configuration>
+              <sourceDirectories combine.self="override"><sourceDirectory>../../server/src/main/proto</sourceDirectory></sourceDirectories>
+              <javaEnabled>false</javaEnabled>
+              <outputDescriptorFile>${project.build.directory}/autopilot.desc</outputDescriptorFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -10,6 +10,8 @@ import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.server.autopilot.state.History;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.Mounts;

@@ -69,11 +69,6 @@ public interface InstanceStore {
      */
     void setAside(long id, boolean retain);
 
-    /** Sets the data aside without retaining it. */
-    default void setAside(long id) {
-        setAside(id, false);
-    }
-
     /** Moves a copy to where no earlier release deletes it, unless it is there, and returns its new place. */
     String retain(String place);
 

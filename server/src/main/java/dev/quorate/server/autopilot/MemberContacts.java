@@ -17,7 +17,7 @@ final class MemberContacts {
     private Map<Long, Contact> contacts = Map.of();
     private long commitIndex; // at the previous sample
 
-    /** Both times are those of the first sample until something is known. */
+    /** When a member was last heard, and last lagged behind. Both times start at the first sample of the term. */
     private record Contact(boolean heard, long heardMillis, long behindMillis) {}
 
     MemberContacts(long term, long leaderId, long electionMillis) {
@@ -26,7 +26,11 @@ final class MemberContacts {
         this.electionMillis = electionMillis;
     }
 
-    /** @param applied the members that have applied their log */
+    /**
+     * Adds the progress that Raft reports now, and returns the state of each member.
+     *
+     * @param applied the members that have applied their log
+     */
     List<Peer> sample(List<Member> members, List<MemberProgress> progress, Set<Long> applied, long commit, long now) {
         Map<Long, Contact> next = new HashMap<>();
         for (MemberProgress one : progress) {

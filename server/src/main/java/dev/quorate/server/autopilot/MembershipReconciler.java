@@ -12,7 +12,10 @@ import dev.quorate.membership.MembershipChange;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Obstacle;
+import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.replication.Replication;
@@ -22,17 +25,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Gathers the view of a leader, and carries out the {@link AutopilotDecision}, one change at a time. Thread-safe. */
+/** On the leader, gathers the facts for the {@link AutopilotDecision}, and proposes its changes. Thread-safe. */
 final class MembershipReconciler {
-    static final String PEER_TLS_REMEDY =
-            "give all instances https peer URLs, peer-trusted-ca-file and peer-client-cert-auth,"
-                    + " see \"Change the peer URLs\" in docs/operators/autopilot.md";
-
     private static final Logger LOG = Logs.of(MembershipReconciler.class);
     private static final int STABLE_ELECTIONS = 3;
     private static final int APPLICANT_ELECTIONS = 5;
@@ -40,6 +40,8 @@ final class MembershipReconciler {
     private static final int APPLICANTS_MAX = 256;
 
     private final SeedCalls seeds;
+    private final Notices notices;
+    private final Executor timer;
     private final LocalInstance self;
     private final Actions actions;
     private final dev.quorate.server.app.Member member;
@@ -50,45 +52,55 @@ final class MembershipReconciler {
     private final Set<String> reported = new HashSet<>(); // seeds that have reported the list of this instance
     private boolean agreedElsewhere;
     private @Nullable AutopilotDecision view;
-    private String hindrance = "";
+    private Optional<String> hindrance = Optional.empty(); // why the leader changes nothing at all
 
     // Confined to the timer.
     private @Nullable MemberContacts contacts;
-    private @Nullable SeedResponses survey;
+    private @Nullable Survey survey;
     private long surveyMillis;
     private boolean asking;
     private boolean changing;
 
     private record Applicant(Member member, long askedMillis) {}
 
-    MembershipReconciler(SeedCalls seeds, dev.quorate.server.app.Member member) {
+    MembershipReconciler(
+            LocalInstance self,
+            SeedCalls seeds,
+            Notices notices,
+            Autopilot.Ports ports,
+            dev.quorate.server.app.Member member) {
+        this.self = self;
         this.seeds = seeds;
-        actions = seeds.actions;
+        this.notices = notices;
         this.member = member;
-        self = seeds.self;
+        timer = ports.timer();
+        actions = ports.actions();
         replication = member.replication();
         reported.add(self.config().name());
     }
 
-    /** Called for each instance of this cluster or of none, with the same settings. Returns why it has to wait. */
-    synchronized String heard(Instance other) {
-        reported.add(other.self().name());
+    /**
+     * Takes note of an instance that has the same settings, and belongs to this cluster or to none. Returns why the
+     * leader does not admit it yet.
+     */
+    synchronized Obstacle heard(Instance other) {
+        reported.add(other.name());
         agreedElsewhere |= self.hasAgreed(other);
         if (other.lists(self.now().id()) && member.membership().member(other.id()) != null) {
             self.learnForks(other.history());
         }
         AutopilotDecision now = view;
         if (now == null || (other.stage() != Stage.EMPTY && other.stage() != Stage.REJOINING)) {
-            return "";
+            return Obstacle.NONE;
         } else if (refusesJoins()) {
-            return "with authentication enabled, a join needs a verified certificate: " + PEER_TLS_REMEDY;
+            return Obstacle.blocked(
+                    "with authentication enabled, a join needs a verified certificate: " + Sentences.PEER_TLS_REMEDY);
         }
-        Member learner =
-                new Member(other.id(), other.self().name(), other.self().peerUrls(), List.of(), true);
+        Member learner = new Member(other.id(), other.name(), other.self().peerUrls(), List.of(), true);
         if (applicants.size() < APPLICANTS_MAX || applicants.containsKey(other.id())) {
             applicants.put(other.id(), new Applicant(learner, seeds.millis()));
         }
-        return hindrance.isEmpty() ? now.obstacle(learner).orElse("") : hindrance;
+        return hindrance.or(() -> now.obstacle(learner)).map(Obstacle::blocked).orElse(Obstacle.NONE);
     }
 
     boolean refusesJoins() {
@@ -101,7 +113,7 @@ final class MembershipReconciler {
     }
 
     synchronized boolean isHindered() {
-        return !hindrance.isEmpty();
+        return hindrance.isPresent();
     }
 
     private synchronized boolean hasAgreement() {
@@ -111,9 +123,10 @@ final class MembershipReconciler {
     void tick() {
         if (!self.hasAgreed(self.now()) && hasAgreement()) {
             self.agree();
-            survey = null; // the next one tells the other seeds
+            survey = null; // so that a new round of calls passes the agreement on
         }
-        long term = replication.leaders().primaryTerm(); // from then on, the changes of earlier leaders are applied
+        // The term is 0 until this member leads, and has applied the changes of all earlier leaders.
+        long term = replication.leaders().primaryTerm();
         if (term == 0) {
             contacts = null;
             resign();
@@ -124,12 +137,12 @@ final class MembershipReconciler {
             survey = null;
         }
         MemberContacts current = contacts;
-        replication.consensus().progress().thenAccept(progress -> seeds.timer.execute(() -> decide(current, progress)));
+        replication.consensus().progress().thenAccept(progress -> timer.execute(() -> decide(current, progress)));
     }
 
     private synchronized void resign() {
         view = null;
-        hindrance = "";
+        hindrance = Optional.empty();
         applicants.clear();
     }
 
@@ -141,13 +154,13 @@ final class MembershipReconciler {
         AutopilotDecision decision = look(current, progress, now);
         Optional<Action> action = decision.next();
         boolean agreed = self.hasAgreed(self.now());
-        SeedResponses last = survey;
+        Survey last = survey;
         boolean fresh = last != null && now - surveyMillis < SURVEY_ELECTIONS * self.electionMillis();
         boolean paused = last != null && (!agreed || !last.refusals().isEmpty());
-        // An idle cluster is not asked. Before a change it is, since a seed may have turned the autopilot off.
+        // The leader asks the seeds before each change, since one of them may have turned the autopilot off.
         boolean due = !fresh && (last == null || paused || action.isPresent());
-        // A seed that does not vote may have applied its log by now, or belong to another history. During a change of
-        // the seeds, one that is out of contact may be empty and alone in its list, so it must learn of this cluster.
+        // It also keeps asking while a voter is missing. That shows when a new seed has applied its log. It also tells
+        // a wiped seed that this cluster exists, even if that seed has only itself in its list.
         boolean lacksVoters = decision.peers().stream()
                         .filter(peer -> peer.inContact() && !peer.member().learner())
                         .count()
@@ -159,16 +172,13 @@ final class MembershipReconciler {
             asking = true;
             seeds.survey(this::surveyed);
         }
-        String text = last != null && paused
-                ? last.conflict(self.now())
-                        .map(Throwable::getMessage)
-                        .orElse("not all seeds have reported the same initial-cluster: " + last.describe())
-                : decision.obstacle().orElse("");
+        Optional<String> text =
+                last != null && paused ? Optional.of(Sentences.disagreement(last, self.now())) : decision.obstacle();
         synchronized (this) {
             hindrance = text;
         }
-        if (!text.isEmpty()) {
-            seeds.waitFor("a cluster that it may change, but " + text);
+        if (text.isPresent()) {
+            notices.waitFor("a cluster that it may change, but " + text.get(), "");
         } else if (fresh && !changing && action.isPresent()) {
             propose(action.get(), decision, current.term);
         }
@@ -193,7 +203,7 @@ final class MembershipReconciler {
         return decision;
     }
 
-    /** Returns the seeds that have applied their log. The match index shows only that they have received it. */
+    /** Returns the seeds that report to have applied their log. Raft shows the leader only what they have received. */
     private Set<Long> caughtUp() {
         return Stream.ofNullable(survey)
                 .flatMap(last -> last.answers().values().stream())
@@ -203,7 +213,7 @@ final class MembershipReconciler {
                 .collect(Collectors.toSet());
     }
 
-    private void surveyed(SeedResponses result) {
+    private void surveyed(Survey result) {
         asking = false;
         survey = result;
         surveyMillis = seeds.millis();
@@ -234,7 +244,7 @@ final class MembershipReconciler {
         replication
                 .proposals()
                 .proposeConfChangeInTerm(type, subject.id(), context, term)
-                .whenComplete((outcome, failure) -> seeds.timer.execute(() -> {
+                .whenComplete((outcome, failure) -> timer.execute(() -> {
                     changing = false;
                     Throwable error = outcome == null ? failure : outcome.error();
                     if (error == null) {

@@ -25,6 +25,9 @@ import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.autopilot.state.History;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.BackupCatalog;
 import dev.quorate.server.backup.BackupContent;
 import dev.quorate.server.backup.BackupHistory;
@@ -46,38 +49,49 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Carries out the {@link Repair} that the record asks for, before Raft starts. The record changes last, and each step
- * can be repeated, so the process may end at any point. Blocks.
+ * Carries out the repair that the record asks for, before Raft starts. Blocks.
+ *
+ * <p>No write is lost if the process ends at any point. The record names the repair before the store changes, and each
+ * step can be repeated. The WAL is replaced last, when the store has all of its entries durably. A restore overwrites
+ * only the store that its own earlier attempt has created, since older data was set aside at the bootstrap.
  */
-@API(status = API.Status.INTERNAL)
-public final class RepairSteps {
+final class RepairSteps {
     private static final Logger LOG = Logs.of(RepairSteps.class);
     private static final long PROGRESS_MILLIS = 5_000;
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
-    private final SeedCalls seeds;
     private final LocalInstance self;
+    private final Steps steps;
+    private final Autopilot.Ports ports;
+    private final InstanceStore store;
     private final @Nullable SnapshotFormat format;
-    private long loggedMillis;
+    private long loggedNanos;
 
-    public RepairSteps(SeedCalls seeds, @Nullable SnapshotFormat format) {
-        this.seeds = seeds;
+    RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, @Nullable SnapshotFormat format) {
+        this.self = self;
+        this.steps = steps;
+        this.ports = ports;
         this.format = format;
-        self = seeds.self;
+        store = ports.store();
     }
 
-    boolean hasFormat() {
-        return format != null;
+    /** Returns whether {@link #run} has work to do. A restore waits until the founders have confirmed the cluster. */
+    boolean isDue() {
+        Instance own = self.stored();
+        return own != null
+                && switch (own.repair().step()) {
+                    case BUMP, EXPORT -> true;
+                    case RESTORE -> own.stage() == Stage.MEMBER;
+                    case NONE, CORRUPT, EXPORTED -> false;
+                };
     }
 
-    /** Does nothing unless a step {@linkplain LocalInstance#hasRepair is due}. */
-    public void run() {
-        if (self.hasRepair()) {
+    void run() {
+        if (isDue()) {
             switch (self.now().repair().step()) {
                 case BUMP -> bump();
                 case EXPORT -> export();
@@ -87,18 +101,20 @@ public final class RepairSteps {
     }
 
     private void respond(State state, String text) {
-        self.store().requests().respond(Request.RECOVER, state, text);
+        store.requests().respond(Request.RECOVER, state, text);
     }
 
     private void bump() {
-        self.restartLog(self.store().withStore((engine, log) -> {
+        steps.restartLog(store.withStore((engine, log) -> {
             SurvivorLog whole = Objects.requireNonNull(log);
             List<History.Fork> forks = self.now().history().forks();
             long certain = Math.max(whole.applied(), forks.get(forks.size() - 1).commitIndex());
             apply(engine, whole, whole.applied(), certain);
-            self.skipRevisions(revisionOf(engine), nextRevision(engine)); // the later entries may replace other writes
+            // The old cluster may have committed other writes in place of the later entries, with the same revisions.
+            steps.skipRevisions(revisionOf(engine), nextRevision(engine));
             apply(engine, whole, certain, whole.lastIndex());
-            respond(State.WORKING, "raising the revision"); // the request is gone before the record forgets it
+            // This deletes the request while the record still names the repair, so the request cannot act twice.
+            respond(State.WORKING, "raising the revision");
             return startHistory(
                     engine,
                     whole.lastIndex(),
@@ -112,21 +128,20 @@ public final class RepairSteps {
     }
 
     private void export() {
-        long millis = seeds.clock.wallMillis();
+        long millis = ports.clock().wallMillis();
         String name = InitialSnapshots.backupName(millis);
-        Path path = self.store().withStore((engine, log) -> {
+        Path path = store.withStore((engine, log) -> {
             SurvivorLog whole = Objects.requireNonNull(log);
             apply(engine, whole, whole.applied(), whole.lastIndex());
             respond(State.WORKING, "writing the snapshot");
             try (StorageSnapshot rows = engine.snapshot()) {
-                return self.store()
-                        .saveSnapshot(name, Objects.requireNonNull(format).image(rows, Buckets.ALL));
+                return store.saveSnapshot(name, Objects.requireNonNull(format).image(rows, Buckets.ALL));
             }
         });
         try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), path)) {
-            BackupHistory history = self.store().backupHistory().get();
+            BackupHistory history = store.backupHistory().get();
             BackupOrigin origin = new BackupOrigin(history, BackupOwner.ofSeeds(self.config()), millis, false);
-            self.exported(
+            steps.endExport(
                     history.id() == 0
                             ? BackupCatalog.describe(path, file, format, KnownSnapshot.Kind.PROTECTED)
                             : BackupCatalog.beside(path, format).addRecord(name, origin));
@@ -139,21 +154,22 @@ public final class RepairSteps {
                         + " data dirs. Move away the data dir of a seed that still has one. This instance then joins by itself.");
     }
 
-    /** The founders that are learners get the data as a snapshot of Raft. */
+    /** Restores the snapshot on the only voter. The other founders are learners, and later get the data from it. */
     private void restore() {
         Instance own = self.now();
         KnownSnapshot known = own.repair().file();
-        loggedMillis = seeds.millis();
+        loggedNanos = ports.clock().monotonicNanos();
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
-        long index = own.members().size(); // as if each member had an entry
-        self.store().backupHistory().set(known.restoredHistory());
-        self.restartLog(self.store().withStore((engine, log) -> {
+        long index = own.members().size(); // as if the log had one entry for each founder
+        store.backupHistory().set(known.restoredHistory());
+        steps.restartLog(store.withStore((engine, log) -> {
             try (SnapshotFile file = openChosen(known)) {
                 StoreReplacement.install(
                         engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
             WriteBatch batch = new WriteBatch();
-            for (long former : known.content().memberIds()) { // they show later that a backup descends from this one
+            // The former members are kept as removed ones. That shows which later backups descend from this snapshot.
+            for (long former : known.content().memberIds()) {
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
                 batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
             }
@@ -162,8 +178,8 @@ public final class RepairSteps {
             engine.write(batch, index);
             return startHistory(engine, index, 1, new HardState(1, 0, index));
         }));
-        seeds.actions.report(
-                Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
+        ports.actions()
+                .report(Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
     }
 
     private SnapshotFile openChosen(KnownSnapshot known) {
@@ -184,12 +200,12 @@ public final class RepairSteps {
             file.close();
         }
         throw new AutopilotException("the seeds have chosen the snapshot " + known.path()
-                + ": put it back. To choose again, stop all" + " seeds and move their data dirs away. Cause: " + cause);
+                + ": put it back. To choose again, stop all seeds and move their data dirs away. Cause: " + cause);
     }
 
     private void logProgress(long bytes, SnapshotFile file) {
-        if (seeds.millis() - loggedMillis >= PROGRESS_MILLIS) {
-            loggedMillis = seeds.millis();
+        if (ports.clock().monotonicNanos() - loggedNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
+            loggedNanos = ports.clock().monotonicNanos();
             LOG.atInfo()
                     .addKeyValue("written-bytes", bytes)
                     .addKeyValue("file-bytes", file.sizeBytes())
@@ -203,11 +219,11 @@ public final class RepairSteps {
             return;
         }
         respond(State.WORKING, "applying the log up to index " + lastIndex);
-        Executor never = task -> {}; // a compaction goes on when the member runs
+        Executor never = task -> {}; // background work, such as a compaction, resumes when the member runs
         Environment environment = new Environment(
-                seeds.clock,
+                ports.clock(),
                 Metrics.NONE,
-                seeds.timer,
+                ports.timer(),
                 new Pools(never, never, never, never, never),
                 null,
                 null,
@@ -221,8 +237,8 @@ public final class RepairSteps {
     }
 
     /**
-     * Raises the revision, marks all earlier ones as compacted, and returns a log that begins at the store. No entry
-     * leads there, so all other members have to receive a snapshot.
+     * Raises the revision, marks all earlier ones as compacted, and returns a log that begins at the store. No log
+     * entry makes this change, so all other members have to receive a snapshot.
      */
     private SurvivorLog startHistory(StorageEngine engine, long index, long term, HardState state) {
         Membership rows = Membership.restore(engine);
@@ -233,7 +249,7 @@ public final class RepairSteps {
                 .addKeyValue("to", next)
                 .log("raising the revision");
         Bytes revision = RevisionKeys.of(next, 0);
-        engine.writeStamp(Bytes.EMPTY); // no saved index describes the new rows
+        engine.writeStamp(Bytes.EMPTY); // invalidates the saved key index
         engine.write(
                 new WriteBatch()
                         .put(Buckets.KEY, revision, Bytes.EMPTY)
@@ -262,7 +278,7 @@ public final class RepairSteps {
      */
     private long nextRevision(StorageEngine engine) {
         long current = revisionOf(engine);
-        long next = TimeUnit.MILLISECONDS.toMicros(seeds.clock.wallMillis());
+        long next = TimeUnit.MILLISECONDS.toMicros(ports.clock().wallMillis());
         if (next <= current) {
             next = current + BUMP_WITHOUT_CLOCK;
             LOG.warn(

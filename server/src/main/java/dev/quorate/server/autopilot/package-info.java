@@ -1,10 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Membership without an operator (ADR 0041).
+ * Runs the autopilot, which manages the membership without an operator (ADRs 0041 and 0042).
  *
- * <p>Starting point: {@link dev.quorate.server.autopilot.JoinProtocol} finds the cluster before Raft starts, and
- * {@link dev.quorate.server.autopilot.MemberAutopilot} runs beside Raft. Only {@code BlockingJoin} and
- * {@code InstanceFolder} block or know files; the simulation replaces these two.
+ * <p>Start with {@link dev.quorate.server.autopilot.Autopilot}. The work is divided in four:
+ *
+ * <ul>
+ *   <li>{@code Startup} gathers facts before Raft starts, and {@code MemberAutopilot} while it runs.
+ *   <li>The package {@code decision} turns facts into decisions. It has no effects.
+ *   <li>{@code Steps} carries the decisions out. No other class gives up an id, or moves or deletes a copy of the data.
+ *   <li>{@code Sentences} turns the reasons into text. No code reads that text.
+ * </ul>
+ *
+ * <p>Disk, network and time are ports, which the simulation replaces.
  */
 @NullMarked
 package dev.quorate.server.autopilot;

@@ -5,6 +5,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import java.io.IOException;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /** Looks for backups that an empty cluster would supersede. */
@@ -18,19 +19,19 @@ public final class ExistingBackups {
      *
      * @return a phrase that begins with a verb; empty if there is no such backup
      */
-    public static String describe(BackupStore store, BackupOwner seeds) {
+    public static Optional<String> describe(BackupStore store, BackupOwner seeds) {
         BackupCatalog catalog = new BackupCatalog(store);
         String reading = store.locate("");
         try {
             for (Entry backup : catalog.list()) {
                 reading = store.locate(backup.name());
                 if (belongs(catalog, backup, seeds)) {
-                    return "has the backup " + reading;
+                    return Optional.of("has the backup " + reading);
                 }
             }
-            return "";
+            return Optional.empty();
         } catch (IOException | RuntimeException e) {
-            return "cannot read " + reading + " to look for a backup (" + FailureText.of(e) + ")";
+            return Optional.of("cannot read " + reading + " to look for a backup (" + FailureText.of(e) + ")");
         }
     }
 

@@ -8,7 +8,7 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
-import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;

@@ -16,7 +16,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
-import dev.quorate.server.autopilot.Report;
+import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.PeerHash;
 import dev.quorate.server.runtime.StartWaits;

@@ -150,7 +150,7 @@ record StoredMember(
         return dataDir == null ? null : dataDir.indexFile();
     }
 
-    private static boolean isBlank(WalContent log) {
+    static boolean isBlank(WalContent log) {
         return log.lastIndex() == 0 && log.state().equals(HardState.EMPTY);
     }
 

@@ -36,14 +36,35 @@ public final class ProblemList implements AutoCloseable {
     private static final String GAUGE = "quorate_problem";
     private static final String HELP = "1 for each current problem of this member. /problems has cause and remedy.";
     private static final Duration RECENT = Duration.ofHours(1);
+    private static final Journal STANDARD = new Journal() {};
     private static final int COUNT_MAX = 128; // of current problems, and of recent ones
 
     private final Clock clock;
     private final Metrics metrics;
-    private final List<Supplier<List<Problem>>> sources = new CopyOnWriteArrayList<>();
+    private final List<Source> sources = new CopyOnWriteArrayList<>();
     private final ReentrantLock polling = new ReentrantLock();
     private volatile List<Problem> all = List.of();
     private boolean closed; // guarded by polling
+    private Map<List<String>, Journal> journals = Map.of(); // of the current problems; guarded by polling
+
+    /** Writes the problems of one source to the log. */
+    public interface Journal {
+        default void begun(Problem problem) {
+            event(Level.WARN, problem)
+                    .addKeyValue("error", problem.cause())
+                    .addKeyValue("remedy", problem.remedy())
+                    .log("a problem has begun");
+        }
+
+        /** Called at each later poll that still finds the problem. Its cause and remedy may have changed. */
+        default void lasts(Problem before, Problem now) {}
+
+        default void ended(Problem problem) {
+            event(Level.INFO, problem).log("a problem has ended");
+        }
+    }
+
+    private record Source(Supplier<List<Problem>> problems, Journal journal) {}
 
     public ProblemList(Clock clock, Metrics metrics) {
         this.clock = clock;
@@ -57,7 +78,12 @@ public final class ProblemList implements AutoCloseable {
 
     /** Adds a source of current problems. It must return at once. No two sources are called at the same time. */
     public void watch(Supplier<List<Problem>> source) {
-        sources.add(source);
+        watch(source, STANDARD);
+    }
+
+    /** Adds a source whose problems have log lines of their own. */
+    public void watch(Supplier<List<Problem>> source, Journal journal) {
+        sources.add(new Source(source, journal));
     }
 
     /** Returns the current problems, and then those that have ended. Does not wait for a poll of another thread. */
@@ -65,7 +91,9 @@ public final class ProblemList implements AutoCloseable {
         if (polling.tryLock()) {
             try {
                 if (!closed) {
-                    update(ask());
+                    Map<List<String>, Journal> next = new HashMap<>();
+                    update(ask(next), next);
+                    journals = next;
                 }
             } finally {
                 polling.unlock();
@@ -74,31 +102,36 @@ public final class ProblemList implements AutoCloseable {
         return all;
     }
 
-    private Map<List<String>, Problem> ask() {
+    private Map<List<String>, Problem> ask(Map<List<String>, Journal> next) {
         Map<List<String>, Problem> found = new LinkedHashMap<>();
-        for (Supplier<List<Problem>> source : sources) {
+        for (Source source : sources) {
             List<Problem> some;
+            Journal journal = source.journal;
             try {
-                some = source.get();
+                some = source.problems.get();
             } catch (RuntimeException e) { // a check must not stop the member
                 some = List.of(ProblemCode.TASKS_FAILING.of("checks", "a check has failed: " + FailureText.of(e)));
+                journal = STANDARD;
             }
-            some.stream().limit(COUNT_MAX - found.size()).forEach(one -> found.putIfAbsent(key(one), one));
+            for (Problem one : some.subList(0, Math.min(some.size(), COUNT_MAX - found.size()))) {
+                found.putIfAbsent(key(one), one);
+                next.putIfAbsent(key(one), journal);
+            }
         }
         return found;
     }
 
-    private void update(Map<List<String>, Problem> found) {
+    private void update(Map<List<String>, Problem> found, Map<List<String>, Journal> nextJournals) {
         Instant now = Instant.ofEpochMilli(clock.wallMillis());
-        Map<List<String>, Instant> since = new HashMap<>();
+        Map<List<String>, Problem> lasting = new HashMap<>();
         List<Problem> ended = new ArrayList<>();
         for (Problem old : all) {
             Instant end = old.ended();
             if (found.containsKey(key(old))) {
-                since.put(key(old), end == null ? old.since() : null);
+                lasting.put(key(old), end == null ? old : null);
             } else if (end == null) {
                 metrics.removeGauge(GAUGE, HELP, labels(old));
-                event(Level.INFO, old).log("a problem has ended");
+                journals.getOrDefault(key(old), STANDARD).ended(old);
                 ended.add(timed(old, old.since(), now));
             } else if (end.plus(RECENT).isAfter(now) && ended.size() < COUNT_MAX) {
                 ended.add(old);
@@ -106,15 +139,15 @@ public final class ProblemList implements AutoCloseable {
         }
         List<Problem> next = new ArrayList<>();
         found.forEach((key, problem) -> {
-            Instant start = since.get(key);
-            if (start == null) {
+            Problem before = lasting.get(key);
+            Journal journal = nextJournals.getOrDefault(key, STANDARD);
+            if (before == null) {
                 metrics.gauge(GAUGE, HELP, () -> 1, labels(problem));
-                event(Level.WARN, problem)
-                        .addKeyValue("error", problem.cause())
-                        .addKeyValue("remedy", problem.remedy())
-                        .log("a problem has begun");
+                journal.begun(problem);
+            } else {
+                journal.lasts(before, problem);
             }
-            next.add(timed(problem, start == null ? now : start, null));
+            next.add(timed(problem, before == null ? now : before.since(), null));
         });
         next.addAll(ended);
         all = List.copyOf(next);

@@ -255,7 +255,7 @@ final class BackupRules {
         Files.move(volume.folder, world.work.resolve("unmounted"));
         Files.writeString(volume.folder, "");
         BackupOwner seeds = BackupOwner.of("production", ModelCluster.urlsOf(0));
-        require(!ExistingBackups.describe(volume, seeds).isEmpty(), UNREADABLE, "without initial-snapshot");
+        require(ExistingBackups.describe(volume, seeds).isPresent(), UNREADABLE, "without initial-snapshot");
         try {
             Path empty = Files.createDirectory(world.work.resolve("empty"));
             require(false, UNREADABLE, new InitialSnapshots(empty, volume.folder, new TextSnapshots(), seeds).find());

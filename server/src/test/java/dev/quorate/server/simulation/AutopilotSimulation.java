@@ -16,7 +16,7 @@ import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.AutopilotException;
-import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;

@@ -3,7 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.simulation.SimulatedDisk;
-import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -20,33 +20,30 @@ import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Actions;
-import dev.quorate.server.autopilot.Instance;
+import dev.quorate.server.autopilot.Autopilot;
 import dev.quorate.server.autopilot.InstanceStore;
-import dev.quorate.server.autopilot.JoinProtocol;
-import dev.quorate.server.autopilot.KnownData;
-import dev.quorate.server.autopilot.LocalInstance;
-import dev.quorate.server.autopilot.MemberAutopilot;
-import dev.quorate.server.autopilot.Repair;
-import dev.quorate.server.autopilot.RepairSteps;
-import dev.quorate.server.autopilot.Report;
-import dev.quorate.server.autopilot.SeedCalls;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Repair;
+import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.backup.InitialSnapshots;
+import dev.quorate.server.boot.SimulatedStartup;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.Position;
-import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
@@ -56,23 +53,19 @@ import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.DoubleSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Process of an instance with the autopilot. It starts in the order of {@code MemberStartup}. */
+/** Process of an instance with the autopilot. It runs the real startup, over simulated ports. */
 final class InstanceProcess extends SimulatedProcess {
     static final RowFiles FORMAT = new RowFiles();
 
@@ -84,10 +77,10 @@ final class InstanceProcess extends SimulatedProcess {
     private final AutopilotSimulation world;
     private final AutopilotRules rules;
     private final MemberConfig config;
-    private @Nullable UnaryOperator<Throwable> pilot;
+    private @Nullable Autopilot pilot;
     private @Nullable SimulatedEngine rows;
     private @Nullable Throwable failure;
-    private final Set<String> problems = new TreeSet<>();
+    private final ProblemList problems;
     private String awaited = "";
     private long stalledMillis; // until then, the apply thread does not run
 
@@ -114,44 +107,40 @@ final class InstanceProcess extends SimulatedProcess {
         directory = pod.directory;
         timer = new SimulatedTimer(pod.clock, this::fail);
         ticks = new SimulatedTimer(pod.clock, this::fail);
+        problems = new ProblemList(pod.clock, Metrics.NONE);
     }
 
     void start() {
         rules.recovery.observe(this);
-        LocalInstance self = new LocalInstance(config, new Store(), world::nextLong, world.network::membersAt);
-        rules.opened(this);
-        pilot = self::onFailure;
-        SeedCalls seeds = new SeedCalls(
-                self, this::ask, new Actions(new ProblemGauges(), null), pod.clock, timer, text -> awaited = text);
-        KnownData known = new KnownData(
-                seeds,
-                () -> pod.backups.isEmpty() ? "" : "has a backup",
+        Autopilot.SnapshotFiles files = new Autopilot.SnapshotFiles(
+                FORMAT,
+                () -> pod.backups.isEmpty() ? Optional.empty() : Optional.of("has a backup"),
                 pod.restores
                         ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config))::find
                         : null);
-        RepairSteps repair = new RepairSteps(seeds, FORMAT);
-        repair.run();
-        join(seeds, known, repair);
+        Autopilot.Ports ports = new Autopilot.Ports(
+                new Store(),
+                new Network(),
+                pod.clock,
+                timer,
+                world::nextLong,
+                new Actions(Metrics.NONE, null),
+                problems);
+        Autopilot autopilot = new Autopilot(config, ports, files, text -> awaited = text);
+        rules.opened(this);
+        pilot = autopilot;
+        timer.scheduleWithFixedDelay(
+                problems::poll, ProblemList.INTERVAL_MILLIS, ProblemList.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        advance(autopilot);
     }
 
-    /** Follows {@code BlockingJoin}. */
-    private void join(SeedCalls seeds, KnownData known, RepairSteps repair) {
-        JoinProtocol protocol = new JoinProtocol(seeds, known, repair);
-        after(protocol.checkRemoval(), () -> {
-            if (!protocol.isWaiting()) {
-                boot(seeds);
-                return;
-            }
-            UrlNetwork.Port waiting = world.network.port(this, directory.memberId(), 0);
-            waiting.handle(Report.CALL, protocol::answer);
-            port = waiting;
-            after(protocol.await(), () -> {
-                waiting.close();
-                repair.run();
-                Runnable next = seeds.self().isWaiting() ? () -> join(seeds, known, repair) : () -> boot(seeds);
-                timer.schedule(next, world.dice(100), TimeUnit.MILLISECONDS);
-            });
-        });
+    private void advance(Autopilot autopilot) {
+        CompletableFuture<?> wait = autopilot.advance();
+        if (wait != null) {
+            after(wait, () -> advance(autopilot));
+        } else {
+            timer.schedule(() -> boot(autopilot), world.dice(100), TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Fails as a read of the data does. */
@@ -176,14 +165,8 @@ final class InstanceProcess extends SimulatedProcess {
         }
     }
 
-    private CompletableFuture<Bytes> ask(String url, Bytes request, long timeoutNanos) {
-        requireAlive();
-        rules.tells(this, request);
-        return world.network.ask(this, url, Report.CALL, request, timeoutNanos).toCompletableFuture();
-    }
-
     /** Continues the starting thread a little later. */
-    private void after(CompletableFuture<Void> step, Runnable next) {
+    private void after(CompletableFuture<?> step, Runnable next) {
         step.whenComplete((done, cause) -> {
             if (cause != null) {
                 fail(EtcdException.causeOf(cause));
@@ -193,61 +176,12 @@ final class InstanceProcess extends SimulatedProcess {
         });
     }
 
-    private void boot(SeedCalls seeds) {
-        Instance stored = Objects.requireNonNull(seeds.self().stored());
-        Data data = directory.data == null ? world.newData(stored) : directory.data;
-        directory.data = data;
-        survive();
-        verifyChecksums();
-        SimulatedDisk disk = data.log();
-        ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
-        SimulatedEngine engine = new SimulatedEngine(this, data.store());
-        rows = engine;
-        received.recover(engine, disk.mark());
-        UrlNetwork.Port transport = world.network.port(this, data.memberId(), data.clusterId());
-        Peers peers = new Peers(transport, transport);
-        MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(data.clusterId(), data.memberId(), config),
-                new MemberAssembly.Ports(environment(), engine, received, peers, ticks, world::dice, this::worker),
-                null);
-        Member restored = assembly.member();
-        seeds.self()
-                .adopt(data.memberId(), data.clusterId(), restored.membership().member(data.memberId()));
-        MemberAutopilot autopilot = new MemberAutopilot(seeds, restored, peers, this::fail);
-        pilot = autopilot::onFailure;
-        clusterId = data.clusterId();
-        appliedIndex = restored.restoredIndex();
-        if (pod.force && directory.hadFlag) {
-            world.count(Kind.FLAG_IGNORED);
-        }
-        rules.startsRaft(this, data);
-        boolean blank = disk.lastIndex() == 0 && disk.state().equals(HardState.EMPTY);
-        if (blank && pod.seed && !stored.founder()) {
-            stalledMillis = world.millis() + world.drawStallMillis();
-        }
-        (blank ? stored.members() : restored.membership().members())
-                .stream()
-                        .filter(other -> other.id() != data.memberId())
-                        .forEach(other -> transport.addPeer(other.id(), other.peerUrls()));
-        SimulatedLog log = new SimulatedLog(this, disk, world, rules.ofLog(this));
-        StoredLog content = new StoredLog(disk.state(), disk.mark(), List.copyOf(disk.entries()));
-        RaftBootstrap start = new RaftBootstrap(content, List.of()).completedWith(autopilot.founders());
-        if (!start.bootstrap().isEmpty()) {
-            log.append(start.bootstrap(), start.log().state());
-        }
-        try {
-            node = assembly.startRaft(
-                    start.log(),
-                    log,
-                    world.limits,
-                    new Machine(restored.stateMachine()),
-                    CompletableFuture.completedFuture(null));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        restored.join(node);
-        member = restored;
-        after(autopilot.start(), () -> {
+    private void boot(Autopilot autopilot) {
+        Instance stored = Objects.requireNonNull(autopilot.record());
+        SimulatedStartup.Started started = SimulatedStartup.run(config, autopilot, new Host(stored));
+        node = started.node();
+        member = started.member();
+        after(started.published(), () -> {
             ready = true;
             rules.isReady(this);
         });
@@ -281,7 +215,7 @@ final class InstanceProcess extends SimulatedProcess {
         }
         if (failure != null && pilot != null && !isDead()) {
             try {
-                failure = pilot.apply(failure);
+                failure = pilot.onFailure(failure);
             } catch (RuntimeException e) {
                 failure = e;
             }
@@ -319,7 +253,10 @@ final class InstanceProcess extends SimulatedProcess {
 
     /** Returns whether the instance reports a text as a wait or a problem. */
     boolean reports(String text) {
-        return awaited.contains(text) || problems.stream().anyMatch(problem -> problem.contains(text));
+        return awaited.contains(text)
+                || problems.poll().stream()
+                        .anyMatch(problem ->
+                                problem.isCurrent() && problem.cause().contains(text));
     }
 
     String awaited() {
@@ -368,26 +305,86 @@ final class InstanceProcess extends SimulatedProcess {
         return pod.toString();
     }
 
-    /** Collects the problems that the autopilot reports. */
-    private final class ProblemGauges implements Metrics {
+    private final class Network implements Autopilot.Network {
         @Override
-        public Counter counter(String name, String help, String... labels) {
-            return NONE.counter(name, help, labels);
+        public CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos) {
+            requireAlive();
+            rules.tells(InstanceProcess.this, request);
+            return world.network.ask(InstanceProcess.this, url, Report.CALL, request, timeoutNanos);
         }
 
         @Override
-        public void gauge(String name, String help, DoubleSupplier value, String... labels) {
-            problems.add(labels[1]);
+        public List<dev.quorate.api.model.Member> membersAt(String url) {
+            return world.network.membersAt(url);
         }
 
         @Override
-        public void removeGauge(String name, String help, String... labels) {
-            problems.remove(labels[1]);
+        public Peers open(long memberId) {
+            UrlNetwork.Port waiting = world.network.port(InstanceProcess.this, memberId, 0);
+            return new Peers(waiting, waiting);
+        }
+    }
+
+    /** The disk, the peer port and the threads of a member that starts. */
+    private final class Host implements SimulatedStartup.Host {
+        private final Instance record;
+        private final Data data;
+
+        Host(Instance record) {
+            this.record = record;
+            data = directory.data == null ? world.newData(record) : directory.data;
+            directory.data = data;
         }
 
         @Override
-        public Histogram histogram(String name, String help, double[] buckets, String... labels) {
-            return NONE.histogram(name, help, buckets, labels);
+        public StorageEngine openStore() {
+            survive();
+            verifyChecksums();
+            rows = new SimulatedEngine(InstanceProcess.this, data.store());
+            return rows;
+        }
+
+        @Override
+        public SimulatedStartup.Log readLog() {
+            SimulatedDisk disk = data.log();
+            return new SimulatedStartup.Log(
+                    data.memberId(), data.clusterId(), new StoredLog(disk.state(), disk.mark(), disk.entries()));
+        }
+
+        @Override
+        public MemberAssembly.Ports openAdapters(StorageEngine engine) {
+            ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
+            received.recover(engine, data.log().mark());
+            UrlNetwork.Port transport = world.network.port(InstanceProcess.this, data.memberId(), data.clusterId());
+            return new MemberAssembly.Ports(
+                    environment(),
+                    engine,
+                    received,
+                    new Peers(transport, transport),
+                    ticks,
+                    world::dice,
+                    InstanceProcess.this::worker);
+        }
+
+        @Override
+        public RaftLog openLog(Member restored) {
+            clusterId = data.clusterId();
+            appliedIndex = restored.restoredIndex();
+            if (pod.force && directory.hadFlag) {
+                world.count(Kind.FLAG_IGNORED);
+            }
+            rules.startsRaft(InstanceProcess.this, data);
+            boolean blank = data.log().lastIndex() == 0 && data.log().state().equals(HardState.EMPTY);
+            if (blank && pod.seed && !record.founder()) {
+                stalledMillis = world.millis() + world.drawStallMillis();
+            }
+            return new SimulatedLog(InstanceProcess.this, data.log(), world, rules.ofLog(InstanceProcess.this));
+        }
+
+        @Override
+        public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log) throws IOException {
+            StateMachine machine = new Machine(assembly.member().stateMachine());
+            return assembly.startRaft(content, log, world.limits, machine, CompletableFuture.completedFuture(null));
         }
     }
 

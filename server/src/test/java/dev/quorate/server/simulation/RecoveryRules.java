@@ -5,9 +5,9 @@ import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.server.autopilot.Instance;
-import dev.quorate.server.autopilot.Instance.Stage;
-import dev.quorate.server.autopilot.Repair;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;

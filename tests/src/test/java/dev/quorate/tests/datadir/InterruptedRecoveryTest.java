@@ -14,8 +14,8 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.autopilot.Instance;
 import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.boot.DataDir;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
@@ -45,6 +45,7 @@ class InterruptedRecoveryTest {
     static Bytes record(long clusterId) {
         return new ProtoWriter()
                 .bytes(1, MemberRecords.encode(member(1)))
+                .varint(2, Instance.Stage.MEMBER.ordinal())
                 .varint(3, clusterId)
                 .toBytes();
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
@@ -7,8 +7,10 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.autopilot.History.Fork;
+import dev.quorate.server.autopilot.state.History.Fork;
+import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.node.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +20,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The record that binds a member id to a data directory. Instances also send it to each other. Immutable.
  *
- * @param self id, name and peer URLs, as a learner
- * @param history has the cluster id 0 in the stage {@code EMPTY}. Its end is stored only with data that is set aside
- * @param members the founders, or the members at the time of the join; in the answer of a member, the current ones
+ * <pre>
+ * stage      cluster id  members           possible repairs
+ * EMPTY      0           none              EXPORTED
+ * FOUNDING   set         the founders      RESTORE
+ * MEMBER     set         any               RESTORE, BUMP
+ * REJOINING  set         none              CORRUPT, EXPORT
+ * </pre>
+ *
+ * <p>The constructor refuses all other combinations, so such a record can be neither written nor read.
+ *
+ * @param self the id, name and peer URLs of this instance
+ * @param history where the data comes from. The end of the log is stored only with data that is set aside
+ * @param members the founders, or the members at the time of the join. A running member reports the current ones
  * @param founder whether the log begins with the entries that add {@code members}
- * @param agreedSeeds the last list that all seeds have reported; empty if there is none
+ * @param agreedSeeds the last list of seeds that all seeds have reported; empty if there is none
  * @param forceSeen whether {@code force-new-cluster} was set at the last start, so that it no longer acts
- * @param repair what a disaster has left to do
  */
 @API(status = API.Status.INTERNAL)
 // More than seven components: one per field of the stored record
@@ -37,16 +48,54 @@ public record Instance(
         String agreedSeeds,
         boolean forceSeen,
         Repair repair) {
-    /** How far an instance has come. The order is stored. */
+    /** How far an instance has come. The ordinals are stored, so the order must not change. */
     public enum Stage {
-        /** Has never belonged to a cluster. */
+        /** The instance belongs to no cluster. */
         EMPTY,
-        /** Is a founder, and waits until the others have stored the cluster too. */
+        /** The instance has stored a new cluster, and waits until the other founders have stored it too. */
         FOUNDING,
-        /** May run Raft. */
+        /** The instance may run Raft. */
         MEMBER,
-        /** Was removed, and has a new id beside its old data. */
+        /** The instance has given up its member id, and asks to join with a new one. It still has its old data. */
         REJOINING
+    }
+
+    public Instance {
+        boolean applies = stage == Stage.EMPTY || stage == Stage.REJOINING;
+        boolean listed = members.stream().anyMatch(member -> member.id() == self.id());
+        require(self.id() != 0, "it has no member id");
+        require((stage == Stage.EMPTY) == (history.clusterId() == 0), "its cluster id contradicts its stage");
+        require(!applies || members.isEmpty(), "it lists members before it has joined them");
+        require(listed || (stage != Stage.FOUNDING && !founder), "it is a founder, but not among the founders");
+        require(history.formerId() == 0 || stage == Stage.REJOINING, "it has a former id, but does not rejoin");
+        require(allows(stage, repair.step()), "its repair contradicts its stage");
+        require(repair.step() != Step.BUMP || !history.forks().isEmpty(), "it is being recovered, but has no fork");
+    }
+
+    private static boolean allows(Stage stage, Step step) {
+        return switch (step) {
+            case NONE -> true;
+            case EXPORTED -> stage == Stage.EMPTY;
+            case RESTORE -> stage == Stage.FOUNDING || stage == Stage.MEMBER;
+            case BUMP -> stage == Stage.MEMBER;
+            case CORRUPT, EXPORT -> stage == Stage.REJOINING;
+        };
+    }
+
+    private static void require(boolean holds, String violation) {
+        if (!holds) {
+            throw new IllegalArgumentException("the record of the instance is invalid: " + violation);
+        }
+    }
+
+    /** Returns the record of an instance that has just drawn a new member id. */
+    public static Instance withNewId(Member self, History history, Repair repair) {
+        Stage stage = history.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING;
+        return new Instance(self, stage, history.endingAt(null), List.of(), false, "", false, repair);
+    }
+
+    public String name() {
+        return self.name();
     }
 
     public long id() {
@@ -58,32 +107,53 @@ public record Instance(
     }
 
     /** Returns whether the instance has, or has had, the log of a cluster. */
-    boolean hasData() {
+    public boolean hasData() {
         return stage == Stage.MEMBER || stage == Stage.REJOINING;
     }
 
-    Instance in(Stage next, History data, List<Member> known, boolean founds) {
-        return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen, repair);
+    /** Returns whether the data of the instance has failed a checksum. */
+    public boolean isMarkedCorrupt() {
+        return repair.step() == Step.CORRUPT;
     }
 
-    Instance with(Repair next) {
-        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, next);
+    public boolean isSeedOf(InitialCluster seeds) {
+        return seeds.members().containsKey(name());
     }
 
     /** Returns whether the instance lists itself as a voter. */
-    boolean votes() {
+    public boolean votes() {
         return members.stream().anyMatch(member -> member.id() == id() && !member.learner());
     }
 
-    Instance with(History data) {
-        return in(stage, data, members, founder);
-    }
-
-    boolean lists(long id) {
+    public boolean lists(long id) {
         return members.stream().anyMatch(member -> member.id() == id);
     }
 
-    Bytes encode() {
+    public Instance in(Stage next, History data, List<Member> known, boolean founds, Repair due) {
+        return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen, due);
+    }
+
+    public Instance with(Repair next) {
+        return in(stage, history, members, founder, next);
+    }
+
+    public Instance with(History data) {
+        return in(stage, data, members, founder, repair);
+    }
+
+    public Instance withSelf(Member next) {
+        return new Instance(next, stage, history, members, founder, agreedSeeds, forceSeen, repair);
+    }
+
+    public Instance withAgreedSeeds(String next) {
+        return new Instance(self, stage, history, members, founder, next, forceSeen, repair);
+    }
+
+    public Instance withForceSeen(boolean next) {
+        return new Instance(self, stage, history, members, founder, agreedSeeds, next, repair);
+    }
+
+    public Bytes encode() {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, MemberRecords.encode(self))
                 .varint(2, stage.ordinal())
@@ -105,7 +175,7 @@ public record Instance(
     }
 
     /** Returns null if the bytes are no record. */
-    static @Nullable Instance tryDecode(Bytes bytes) {
+    public static @Nullable Instance tryDecode(Bytes bytes) {
         try {
             return decode(bytes);
         } catch (RuntimeException e) {
@@ -144,7 +214,7 @@ public record Instance(
                 default -> in.skip();
             }
         }
-        if (self == null || (snapshot == null && (step == Repair.Step.EXPORTED || step == Repair.Step.RESTORE))) {
+        if (self == null) {
             throw new MalformedProtoException("the record of the instance is incomplete");
         }
         History history = new History(clusterId, List.copyOf(forks), end, formerId);

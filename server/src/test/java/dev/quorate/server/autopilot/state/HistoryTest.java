@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.model.Member;
-import dev.quorate.server.autopilot.History.Fork;
-import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.state.History.Fork;
+import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.node.Position;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -67,8 +67,9 @@ class HistoryTest {
 
     private static Report report(History history, boolean hasLeader) {
         Member self = new Member(1, "a", List.of("http://a:2380"), List.of(), true);
+        Stage stage = history.formerId() == 0 ? Stage.MEMBER : Stage.REJOINING;
         return new Report(
-                new Instance(self, Stage.MEMBER, history, List.of(), false, "", true, Repair.NONE),
+                new Instance(self, stage, history, List.of(), false, "", true, Repair.NONE),
                 new Report.Status(hasLeader, false, true));
     }
 }

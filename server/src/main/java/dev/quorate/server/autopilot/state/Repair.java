@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import dev.quorate.server.backup.KnownSnapshot;
 import java.util.Objects;
@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a record that says what a disaster has left of the data, or what is still to be done to it. Immutable.
+ * The part of a record that says what is wrong with the data, or which step of a recovery is due. Immutable.
  *
  * @param snapshot null unless the step is {@code EXPORTED} or {@code RESTORE}
  */
@@ -15,7 +15,13 @@ import org.jspecify.annotations.Nullable;
 public record Repair(Step step, @Nullable KnownSnapshot snapshot) {
     public static final Repair NONE = of(Step.NONE);
 
-    /** The order is stored. */
+    public Repair {
+        if ((snapshot != null) != (step == Step.EXPORTED || step == Step.RESTORE)) {
+            throw new IllegalArgumentException("the repair " + step + " does not match its snapshot");
+        }
+    }
+
+    /** The ordinals are stored, so the order must not change. */
     public enum Step {
         NONE,
         /** The data has failed a checksum. It is never read again, and never deleted. */
@@ -24,17 +30,17 @@ public record Repair(Step step, @Nullable KnownSnapshot snapshot) {
         BUMP,
         /** The log has to be applied, and then the store written to a snapshot. */
         EXPORT,
-        /** The data is in the snapshot. The instance counts as empty for a bootstrap that has this data. */
+        /** The data was written to the snapshot. The instance allows only a bootstrap that includes this data. */
         EXPORTED,
-        /** The cluster starts from the snapshot, which its only voter has to restore. */
+        /** The cluster is bootstrapped from the snapshot, and its only voter has to restore that file. */
         RESTORE
     }
 
-    static Repair of(Step step) {
+    public static Repair of(Step step) {
         return new Repair(step, null);
     }
 
-    KnownSnapshot file() {
+    public KnownSnapshot file() {
         return Objects.requireNonNull(snapshot);
     }
 }

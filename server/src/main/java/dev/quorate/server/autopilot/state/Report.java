@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.KnownSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,73 +12,60 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /**
- * Request and response of the one call between instances. Immutable.
+ * The request and the response of the one call between instances. Immutable.
  *
- * @param instance the sender
- * @param seeds its initial cluster; only in a request
- * @param token its cluster token; only in a request
- * @param removed whether the id in the request was removed from the cluster
- * @param obstacle why the leader does not admit the sender of the request, or why an empty seed objects to a bootstrap;
- *     otherwise empty
- * @param snapshots the files that an empty seed knows of, if they are its only obstacle
+ * @param instance the record of the sender
+ * @param seeds the sender's initial cluster; only in a request
+ * @param token the sender's cluster token; only in a request
+ * @param removed whether the id in the request was removed from the cluster; only in a response
+ * @param obstacle what keeps the caller from joining or bootstrapping; only in a response
  */
 @API(status = API.Status.INTERNAL)
-public record Report(
-        Instance instance,
-        Status status,
-        String seeds,
-        String token,
-        boolean removed,
-        String obstacle,
-        List<KnownSnapshot> snapshots) {
+public record Report(Instance instance, Status status, String seeds, String token, boolean removed, Obstacle obstacle) {
     /** Name of the call. */
     public static final String CALL = "autopilot";
 
     /**
-     * What the sender is doing. All are false for an instance of a release without them.
+     * What the sender is doing. An earlier release sends false for the values that it does not know.
      *
      * @param hasLeader it leads, or is connected to a leader
      * @param applying it has not applied the log that it has received
      * @param forcing it is about to force a recovery
      * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
-     * @param leaderId of that leader; 0 if it is not known
+     * @param leaderId the id of its leader; 0 if it is not known
      */
-    record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers, long leaderId) {
-        Status(boolean hasLeader, boolean applying, boolean forcing) {
+    public record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers, long leaderId) {
+        public Status(boolean hasLeader, boolean applying, boolean forcing) {
             this(hasLeader, applying, forcing, true, 0);
         }
     }
 
-    Report(Instance instance, Status status) {
-        this(instance, status, "", "", false, "", List.of());
+    public Report(Instance instance, Status status) {
+        this(instance, status, "", "", false, Obstacle.NONE);
     }
 
-    Report asRequest(String ownSeeds, String ownToken) {
-        return new Report(instance, status, ownSeeds, ownToken, false, "", List.of());
+    public Report asRequest(String ownSeeds, String ownToken) {
+        return new Report(instance, status, ownSeeds, ownToken, false, Obstacle.NONE);
     }
 
-    Report asResponse(boolean callerRemoved, String reason) {
-        return new Report(instance, status, "", "", callerRemoved, reason, List.of());
-    }
-
-    Report with(List<KnownSnapshot> known) {
-        return new Report(instance, status, seeds, token, removed, obstacle, known);
+    public Report asResponse(boolean callerRemoved, Obstacle reason) {
+        return new Report(instance, status, "", "", callerRemoved, reason);
     }
 
     /**
-     * Returns this report without its leader, if that has stepped down according to its own report. A learner never
-     * campaigns, so it keeps such a leader while it is connected to it.
+     * Returns this report without its leader, if that leader itself reports that it has stepped down. A learner never
+     * campaigns, so it would go on reporting such a leader.
      */
-    Report checkedAgainst(Collection<Report> others) {
+    public Report checkedAgainst(Collection<Report> others) {
         if (others.stream().noneMatch(other -> other.instance.id() == status.leaderId && !other.status.hasLeader)) {
             return this;
         }
         Status checked = new Status(false, status.applying, status.forcing, status.recovers, 0);
-        return new Report(instance, checked, seeds, token, removed, obstacle, snapshots);
+        return new Report(instance, checked, seeds, token, removed, obstacle);
     }
 
     /** Returns whether two instances have different histories, and neither may join the other. */
-    boolean isSplitFrom(Report other) {
+    public boolean isSplitFrom(Report other) {
         History own = instance.history();
         History theirs = other.instance.history();
         if (theirs.forkFrom(own).isPresent()) {
@@ -88,26 +76,28 @@ public record Report(
         return own.clusterId() != theirs.clusterId() && instance.hasData() && other.instance.hasData();
     }
 
-    /** A member that was added by hand after a recovery without the autopilot does not know that fork. */
+    /** Returns whether the sender cannot join a recovery of its history, since it has a leader or later writes. */
     private boolean isBarredFrom(History newer) {
         History own = instance.history();
-        return (own.clusterId() != newer.clusterId() || instance.stage() == Instance.Stage.REJOINING)
-                && (status.hasLeader || (own.end() != null && !newer.contains(own)));
+        // A member with the same cluster id is part of that recovery. It lacks the fork if it was added by hand.
+        boolean outside = own.clusterId() != newer.clusterId() || instance.stage() == Stage.REJOINING;
+        return outside && (status.hasLeader || (own.end() != null && !newer.contains(own)));
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, instance.encode())
                 .string(2, seeds)
                 .string(3, token)
                 .bool(4, removed)
-                .string(5, obstacle)
+                .string(5, obstacle.text())
                 .bool(6, status.hasLeader)
                 .bool(7, status.applying)
                 .bool(8, status.forcing)
                 .bool(9, status.recovers)
-                .varint(11, status.leaderId);
-        snapshots.forEach(file -> out.bytesAlways(10, file.encode()));
+                .varint(11, status.leaderId)
+                .varint(12, obstacle.kind().ordinal());
+        obstacle.snapshots().forEach(file -> out.bytesAlways(10, file.encode()));
         return out.toBytes();
     }
 
@@ -123,6 +113,7 @@ public record Report(
         boolean forcing = false;
         boolean recovers = false;
         long leaderId = 0;
+        long kind = 0;
         List<KnownSnapshot> snapshots = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
@@ -137,10 +128,12 @@ public record Report(
                 case 9 -> recovers = in.bool();
                 case 10 -> snapshots.add(KnownSnapshot.decode(in.bytes()));
                 case 11 -> leaderId = in.varint();
+                case 12 -> kind = in.varint();
                 default -> in.skip();
             }
         }
         Status status = new Status(hasLeader, applying, forcing, recovers, leaderId);
-        return new Report(Instance.decode(instance), status, seeds, token, removed, obstacle, snapshots);
+        return new Report(
+                Instance.decode(instance), status, seeds, token, removed, Obstacle.decode(kind, obstacle, snapshots));
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,8 +9,8 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.mutation.Mutations;
-import dev.quorate.server.autopilot.History.Fork;
-import dev.quorate.server.autopilot.Instance.Stage;
+import dev.quorate.server.autopilot.state.History.Fork;
+import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.BackupContent;
 import dev.quorate.server.backup.BackupHistory;
 import dev.quorate.server.backup.BackupOrigin;
@@ -43,8 +43,8 @@ final class ReportTest {
             new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false, Repair.NONE);
     private static final Instance FULL = new Instance(
             SELF,
-            Stage.REJOINING,
-            FORKED,
+            Stage.MEMBER,
+            FORKED.leftBy(0),
             List.of(SELF, OTHER),
             true,
             "a=http://a:2380",
@@ -66,8 +66,7 @@ final class ReportTest {
     void decodesOrRefusesMutatedReports() {
         Report request = new Report(EMPTY, new Report.Status(false, false, false)).asRequest("a=http://a:2380", "t");
         Report response = new Report(FULL, new Report.Status(true, true, true))
-                .asResponse(true, "no quorum")
-                .with(List.of(SNAPSHOT));
+                .asResponse(true, new Obstacle(Obstacle.Kind.SNAPSHOTS, "has a file", List.of(SNAPSHOT)));
         checks(input -> {
                     Report report = Report.decode(Bytes.wrap(Mutations.bytes(input)));
                     assertThat(Report.decode(report.encode())).isEqualTo(report);
@@ -94,6 +93,34 @@ final class ReportTest {
                         () -> Instance.decode(new ProtoWriter().varint(2, stage).toBytes()))
                 .isInstanceOf(MalformedProtoException.class)
                 .hasMessage("stage " + stage + " is unknown");
+    }
+
+    @Test
+    void refusesARecordThatContradictsItself() {
+        List<Runnable> invalid = List.of(
+                () -> EMPTY.with(History.of(7)),
+                () -> EMPTY.with(Repair.of(Repair.Step.CORRUPT)),
+                () -> EMPTY.in(Stage.EMPTY, History.of(0), List.of(SELF), false, Repair.NONE),
+                () -> EMPTY.in(Stage.FOUNDING, History.of(7), List.of(OTHER), false, Repair.NONE),
+                () -> FULL.with(History.of(0)),
+                () -> FULL.with(FORKED),
+                () -> FULL.with(Repair.of(Repair.Step.EXPORT)),
+                () -> FULL.with(History.of(7)).with(Repair.of(Repair.Step.BUMP)),
+                () -> Repair.of(Repair.Step.RESTORE));
+        assertThat(invalid)
+                .allSatisfy(change -> assertThatThrownBy(change::run).isInstanceOf(IllegalArgumentException.class));
+    }
+
+    /** An earlier release sends no kind, and a later one may send an unknown kind. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 99})
+    void takesAnObjectionOfAnotherReleaseAsBlocking(long kind) {
+        Bytes response = new ProtoWriter()
+                .bytes(1, EMPTY.encode())
+                .string(5, "has a backup")
+                .varint(12, kind)
+                .toBytes();
+        assertThat(Report.decode(response).obstacle()).isEqualTo(Obstacle.blocked("has a backup"));
     }
 
     /** Members are encoded as JSON, whose reader throws the second exception. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.autopilot;
+package dev.quorate.server.autopilot.state;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
@@ -14,41 +14,42 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Origin and extent of the data of an instance. Immutable.
+ * Says which cluster the data of an instance comes from, and how far its log goes. Immutable.
  *
- * <p>A forced recovery continues the log of one survivor under a new cluster id, and records the place as a fork. Only
- * one without the autopilot keeps the cluster id.
+ * <p>A forced recovery continues the log of one survivor under a new cluster id, and records that point as a fork. A
+ * forced recovery without the autopilot records a fork too, but keeps the cluster id.
  *
  * @param clusterId 0 if the instance has never belonged to a cluster
  * @param forks the forced recoveries that led to this history, the oldest first
  * @param end last entry in the log of the instance; null if it is not known
- * @param formerId member id of the log, once the instance has given it up; otherwise, or if it is not known, 0
+ * @param formerId the member id under which the log was written, after the instance has given that id up; otherwise 0
  */
 @API(status = API.Status.INTERNAL)
 public record History(
         long clusterId, List<Fork> forks, @Nullable Position end, long formerId) {
     /**
-     * What a survivor has kept of a history.
+     * The point at which a forced recovery has left a history.
      *
-     * @param clusterId of the history that it has left
+     * @param clusterId the cluster id before the recovery
      * @param commitIndex the entries up to here were known to be committed
-     * @param lastRevision at the commit index, if the revision was raised afterwards; otherwise 0
-     * @param nextRevision to which it was raised at least; otherwise 0
+     * @param end the last entry of the survivor's log
+     * @param lastRevision the revision at the commit index; 0 if the recovery has not raised the revision
+     * @param nextRevision the recovery has raised the revision at least to this one; 0 if it has not
      */
-    record Fork(long clusterId, long commitIndex, Position end, long lastRevision, long nextRevision) {
-        Fork(long clusterId, long commitIndex, Position end) {
+    public record Fork(long clusterId, long commitIndex, Position end, long lastRevision, long nextRevision) {
+        public Fork(long clusterId, long commitIndex, Position end) {
             this(clusterId, commitIndex, end, 0, 0);
         }
 
         /**
-         * Returns whether each entry of a log that can have been acknowledged was kept. Beyond the commit index, only
-         * an equal term proves that two logs match.
+         * Returns whether the recovery has kept all acknowledged writes of a log that ends at a position. Beyond the
+         * commit index, only an equal term proves that two logs match.
          */
         boolean covers(Position other) {
             return other.index() <= commitIndex || (other.term() == end.term() && other.index() <= end.index());
         }
 
-        /** Encodes a fork, or the end of a log. */
+        /** The end of a log is stored in this encoding too, with only the position set. */
         Bytes encode() {
             return new ProtoWriter()
                     .varint(1, clusterId)
@@ -73,27 +74,27 @@ public record History(
         }
     }
 
-    static History of(long clusterId) {
+    public static History of(long clusterId) {
         return new History(clusterId, List.of(), null, 0);
     }
 
-    History endingAt(@Nullable Position position) {
+    public History endingAt(@Nullable Position position) {
         return new History(clusterId, forks, position, formerId);
     }
 
-    History leftBy(long memberId) {
+    public History leftBy(long memberId) {
         return new History(clusterId, forks, end, memberId);
     }
 
     /** Returns the history that continues a log after one of its entries. */
-    History forkedAt(SurvivorLog log, long index, long nextClusterId) {
+    public History forkedAt(SurvivorLog log, long index, long nextClusterId) {
         Fork fork = new Fork(log.clusterId(), log.commitIndex(), Position.of(log, index));
         return new History(
                 nextClusterId, Stream.concat(forks.stream(), Stream.of(fork)).toList(), null, 0);
     }
 
-    /** Notes in the last fork which revisions are skipped, unless an earlier attempt has. */
-    History skipping(long lastRevision, long nextRevision) {
+    /** Notes in the last fork which revisions the recovery skips. A repeated attempt keeps the first note. */
+    public History skipping(long lastRevision, long nextRevision) {
         List<Fork> all = new ArrayList<>(forks);
         Fork last = forks.isEmpty() ? null : forks.get(forks.size() - 1);
         if (last != null && last.nextRevision == 0) {
@@ -102,20 +103,20 @@ public record History(
         return new History(clusterId, List.copyOf(all), end, formerId);
     }
 
-    /** Returns whether a recovery has skipped a revision, so that data of that revision has lost writes. */
+    /** Returns whether a recovery has skipped a revision. A backup of that revision has writes that were lost. */
     public boolean hasSkipped(long revision) {
         return forks.stream().anyMatch(fork -> fork.lastRevision < revision && revision < fork.nextRevision);
     }
 
     /** Returns the fork at which this history has left an older one; empty if it does not descend from that. */
-    Optional<Fork> forkFrom(History older) {
+    public Optional<Fork> forkFrom(History older) {
         return forks.stream()
                 .filter(fork -> fork.clusterId == older.clusterId && !older.forks.contains(fork))
                 .findFirst();
     }
 
     /** Returns whether this history is known to have all acknowledged writes of other data. */
-    boolean contains(History other) {
+    public boolean contains(History other) {
         return forkFrom(other)
                 .map(fork -> other.end != null && fork.covers(other.end))
                 .orElse(clusterId == other.clusterId && other.forkFrom(this).isEmpty());

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.autopilot.MemberAutopilot.Running;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.runtime.ProblemList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The autopilot of one instance, from its start until its member stops.
+ *
+ * <pre>{@code
+ * Autopilot autopilot = new Autopilot(config, ports, files, text -> {});
+ * for (CompletableFuture<?> wait = autopilot.advance(); wait != null; wait = autopilot.advance()) {
+ *     wait.join();
+ * }
+ * MemberAutopilot running = autopilot.attach(memberId, clusterId, member, peers, faults);
+ * }</pre>
+ *
+ * <p>One thread at a time calls {@link #advance}, {@link #close} and {@link #attach}. The rest is thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class Autopilot implements AutoCloseable {
+    private final Ports ports;
+    private final LocalInstance self;
+    private final Steps steps;
+    private final Notices notices;
+    private final SeedCalls calls;
+    private final Startup startup;
+    private volatile @Nullable MemberAutopilot running;
+
+    /** The surroundings of an instance. The problems must be polled by their owner. */
+    public record Ports(
+            InstanceStore store,
+            Network network,
+            Clock clock,
+            ScheduledExecutorService timer,
+            LongSupplier random,
+            Actions actions,
+            ProblemList problems) {}
+
+    /** The connections to the other instances. */
+    public interface Network {
+        /** Calls the instance at a URL. Fails with a {@code PeerCallException}, at the latest after the timeout. */
+        CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos);
+
+        /** Returns the members that the member at a URL knows; none if it does not answer. Blocks. */
+        List<Member> membersAt(String url);
+
+        /** Returns a peer transport that is not started yet, and has the cluster id 0. */
+        Peers open(long memberId);
+    }
+
+    /**
+     * The snapshot files that the settings name. Both suppliers block.
+     *
+     * @param format null if the class path has none
+     * @param backup describes a backup of this cluster in the backup directory, if there is one
+     * @param initial reads the files that matter for {@code initial-snapshot}; null without that setting
+     */
+    public record SnapshotFiles(
+            @Nullable SnapshotFormat format,
+            Supplier<Optional<String>> backup,
+            @Nullable Supplier<List<KnownSnapshot>> initial) {}
+
+    /**
+     * Reads the record of the instance, or stores a random id in an empty directory.
+     *
+     * @param waitListener receives what the instance waits for, after each round of calls
+     * @throws AutopilotException if the directory is damaged or belongs to another instance
+     */
+    public Autopilot(MemberConfig config, Ports ports, SnapshotFiles files, Consumer<String> waitListener) {
+        this.ports = ports;
+        self = new LocalInstance(config, ports.store());
+        steps = new Steps(self, ports);
+        steps.open();
+        notices = new Notices(self, ports.actions().metrics(), ports.clock(), waitListener);
+        ports.problems().watch(notices::current, notices);
+        calls = new SeedCalls(self, ports, notices);
+        startup = new Startup(self, steps, calls, notices, ports, files);
+    }
+
+    /**
+     * Looks for the cluster, until it has to wait for the network or the timer. Blocks while it reads or repairs data.
+     *
+     * @return what to wait for before the next call; null when Raft may start
+     * @throws AutopilotException if the instance must not go on
+     */
+    public @Nullable CompletableFuture<?> advance() {
+        return startup.advance();
+    }
+
+    /** Closes the peer port that {@link #advance} may have left open. */
+    @Override
+    public void close() {
+        startup.close();
+    }
+
+    /** Returns the record; null if the directory has data from a start without the autopilot. */
+    public @Nullable Instance record() {
+        return self.stored();
+    }
+
+    /** Returns whether a recovery has skipped a revision. */
+    public boolean hasSkipped(long revision) {
+        Instance own = self.stored();
+        return own != null && own.history().hasSkipped(revision);
+    }
+
+    /** Creates the autopilot of the restored member. Called before its peer transport starts. */
+    public MemberAutopilot attach(
+            long memberId, long clusterId, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
+        steps.adopt(memberId, clusterId, member.membership().member(memberId));
+        MemberAutopilot pilot =
+                new MemberAutopilot(self, steps, calls, notices, ports, new Running(member, peers, faults));
+        running = pilot;
+        return pilot;
+    }
+
+    /** Records a removal or a corruption, so that the next start joins again. Returns the failure to report. */
+    public Throwable onFailure(Throwable cause) {
+        if (running != null && self.isWaiting()) {
+            return cause; // an earlier failure has given up the id already
+        } else if (running != null && cause instanceof MemberRemovedException) {
+            steps.leave();
+        }
+        return ChecksumException.isIn(cause) ? steps.afterChecksumFailure(cause) : cause;
+    }
+}

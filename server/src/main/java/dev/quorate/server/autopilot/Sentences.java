@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.membership.AutopilotDecision;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.server.autopilot.decision.BootstrapDecision;
+import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
+import dev.quorate.server.autopilot.decision.OldDataDecision;
+import dev.quorate.server.autopilot.decision.RecoveryDecision;
+import dev.quorate.server.autopilot.decision.RecoveryDecision.Reason;
+import dev.quorate.server.autopilot.decision.RecoveryDecision.Refusal;
+import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
+import dev.quorate.server.autopilot.decision.WaitDecision;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Obstacle;
+import dev.quorate.server.autopilot.state.Repair;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.Position;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the reasons of the decisions into text for people. The manual quotes many of these phrases, so that operators
+ * can look them up.
+ */
+final class Sentences {
+    static final String PEER_TLS_REMEDY =
+            "give all instances https peer URLs, peer-trusted-ca-file and peer-client-cert-auth,"
+                    + " see \"Change the peer URLs\" in docs/operators/autopilot.md";
+    static final String KEEP_OR_GIVE_UP =
+            "To keep that data, run \"quoratectl recover\" on each instance that has data, and start all seeds with"
+                    + " --initial-snapshot set to the latest snapshot or to the backup directory. To give data up, move"
+                    + " those backups away and stop those instances. See docs/operators/disaster-recovery.md";
+
+    private static final String RECOVER =
+            "run \"quoratectl recover\" on an instance that has data, see docs/operators/disaster-recovery.md";
+    private static final String START_SEEDS = "Start the seeds that do not answer; a StatefulSet needs"
+            + " podManagementPolicy: Parallel, and its Service publishNotReadyAddresses: true";
+    private static final String ELSEWHERE = ". Recover another instance, or use --initial-snapshot";
+    private static final String KNOWN_DATA = "a new cluster would not have the known data";
+
+    private Sentences() {}
+
+    // ---------------------------------------------------------------- the directory
+
+    static String damagedRecord(MemberConfig config) {
+        return "the file \"autopilot\" in data dir " + config.storage().dataDir()
+                + " is damaged: move the data dir away if the cluster has a leader, and this instance joins again";
+    }
+
+    static String otherName(Member owner, LocalInstance self) {
+        return belongsTo(owner, self) + "start with that name and URL, or move the data dir away if it is a copy";
+    }
+
+    static String otherUrls(Member owner, LocalInstance self) {
+        return belongsTo(owner, self) + "start with that URL, or first change it with \"quoratectl member update "
+                + Long.toHexString(owner.id()) + " --peer-urls=" + String.join(",", self.peerUrls()) + "\"";
+    }
+
+    private static String belongsTo(Member owner, LocalInstance self) {
+        return "data dir " + self.config().storage().dataDir() + " belongs to " + AutopilotDecision.describe(owner)
+                + ", not to " + self.config().name() + " at " + String.join(",", self.peerUrls()) + ": ";
+    }
+
+    static String corruption(Throwable cause) {
+        return "the data of this member is corrupt, so it joins as a new member and keeps that data: check the disk."
+                + " Cause: " + FailureText.of(cause).replace(". " + WalDamagedException.REMEDY, "");
+    }
+
+    static String secondCorruption(String earlierCopy, Throwable cause) {
+        return "the data of this member is corrupt a second time. Check the disk, and move " + earlierCopy
+                + " away to let the next startup replace the member. Cause: " + FailureText.of(cause);
+    }
+
+    static Problem keptData(String place, OldDataDecision decision) {
+        String stops = ". Until then, a second corruption stops this member";
+        return switch (decision) {
+            case DELETE -> throw new IllegalArgumentException(place + " is not kept");
+            case KEEP_CORRUPT -> kept(place, "it is corrupt", "check the disk, and then delete that directory" + stops);
+            case KEEP_CORRUPT_WITH_WRITES ->
+                kept(
+                        place,
+                        "it may have writes that this cluster lacks, and is corrupt",
+                        "check the disk, and then move that directory to a safe place" + stops);
+            case KEEP_WITH_WRITES ->
+                kept(
+                        place,
+                        "it may have writes that this cluster lacks",
+                        "to read it, copy it to NEW/member and start \"quorated --data-dir=NEW --force-new-cluster\""
+                                + " with other ports and without the autopilot. Delete it when it is no longer needed");
+        };
+    }
+
+    private static Problem kept(String place, String reason, String remedy) {
+        return ProblemCode.AUTOPILOT_RETAINED_DATA
+                .of(place, place + " is kept, since " + reason)
+                .withRemedy(remedy);
+    }
+
+    // ---------------------------------------------------------------- the other instances
+
+    /** Returns one phrase for each seed. */
+    static String describe(Survey survey) {
+        SortedMap<String, String> phrases = withoutAnswers(survey);
+        survey.answers().forEach((name, answer) -> phrases.put(name, describe(answer)));
+        return join(phrases, "; ");
+    }
+
+    private static SortedMap<String, String> withoutAnswers(Survey survey) {
+        SortedMap<String, String> phrases = new TreeMap<>(survey.refusals());
+        survey.silences().forEach((name, cause) -> phrases.put(name, "does not answer (" + cause + ")"));
+        return phrases;
+    }
+
+    private static String join(SortedMap<String, String> phrases, String separator) {
+        return phrases.entrySet().stream()
+                .map(phrase -> phrase.getKey() + " " + phrase.getValue())
+                .collect(Collectors.joining(separator));
+    }
+
+    private static String describe(Report answer) {
+        Instance instance = answer.instance();
+        if (answer.obstacle().kind() != Obstacle.Kind.NONE) {
+            return (instance.stage() == Stage.EMPTY ? "is empty, but " : "leads, but ")
+                    + answer.obstacle().text();
+        } else if (instance.isMarkedCorrupt()) {
+            return "has corrupt data, and waits to join again";
+        }
+        return switch (instance.stage()) {
+            case EMPTY -> "is empty";
+            case FOUNDING -> "is founding the cluster";
+            case REJOINING -> "was removed and waits to join again";
+            case MEMBER ->
+                "is a member, and knows the voters "
+                        + instance.members().stream()
+                                .filter(member -> !member.learner())
+                                .map(Member::name)
+                                .sorted()
+                                .toList();
+        };
+    }
+
+    static String unrelatedClusters(Survey survey, Instance own) {
+        return "the instances have the data of different clusters: "
+                + survey.inUnrelatedClusters(own).stream()
+                        .map(holder -> holder.name() + " has cluster id " + Long.toHexString(holder.clusterId()))
+                        .collect(Collectors.joining(", "))
+                + ". Nothing was changed; move away the data dirs of the cluster that is not wanted";
+    }
+
+    static String disagreement(Survey survey, Instance own) {
+        return survey.inUnrelatedClusters(own).isEmpty()
+                ? "not all seeds have reported the same initial-cluster: " + describe(survey)
+                : unrelatedClusters(survey, own);
+    }
+
+    static Problem noReplacement() {
+        return ProblemCode.AUTOPILOT_NO_REPLACEMENT
+                .of(
+                        "no member can be replaced, since authentication is enabled and the peers have no verified certificates")
+                .withRemedy(PEER_TLS_REMEDY);
+    }
+
+    static Problem splitBrain(Instance own, Instance other) {
+        return ProblemCode.AUTOPILOT_SPLIT_BRAIN.of(
+                other.name(),
+                "there is a split brain: a forced recovery or a restore separates the history of this instance"
+                        + " (cluster id " + Long.toHexString(own.clusterId()) + ") from that of " + other.name() + " ("
+                        + Long.toHexString(other.clusterId()) + "), and each may have writes that the other lacks");
+    }
+
+    static String remedy(WaitDecision decision) {
+        return switch (decision) {
+            case NO_ADVICE -> "";
+            case SPLIT_BRAIN -> "This is a split brain: " + ProblemCode.AUTOPILOT_SPLIT_BRAIN.remedy();
+            case START_SEEDS -> START_SEEDS;
+            case START_SEEDS_OR_RECOVER -> START_SEEDS + ". If a majority is lost for good, " + RECOVER;
+            case ONLY_REMOVED_SEEDS ->
+                "No seed is a member any more, but a removed one has data. Give a seed its directory back, or "
+                        + RECOVER;
+            case NOTHING_RECEIVED ->
+                "No seed has received any data, and a majority of the seeds has no data. Give a seed its directory"
+                        + " back, or stop all seeds, move their data dirs away, and start them again";
+            case MAJORITY_LOST ->
+                "A majority of the seeds has no data. Give them their directories back, or " + RECOVER;
+            case ONLY_SEED -> "This is the only seed. Start the other voters; if they are lost for good, " + RECOVER;
+        };
+    }
+
+    // ---------------------------------------------------------------- bootstrap
+
+    /** Returns what an empty seed objects to a bootstrap; empty if it has no objection. */
+    static String objection(KnownData known) {
+        if (known.callerWithData().isPresent()) {
+            return "is called by " + known.callerWithData().orElseThrow().name() + ", which has data";
+        } else if (known.unread()) {
+            return "has not read its initial-snapshot yet"; // release a62ea136 compares this text
+        }
+        Stream<String> exports = known.exporters().stream()
+                .map(other -> "knows that " + other.name() + " "
+                        + other.repair().file().describe());
+        return known.backup()
+                .orElse(Stream.concat(known.files().stream().map(KnownSnapshot::describe), exports)
+                        .collect(Collectors.joining(" and ")));
+    }
+
+    static String operatorForBootstrap(BootstrapDecision bootstrap, Report own, Survey survey) {
+        String reason = switch (bootstrap.outcome()) {
+            case OLDER_RELEASE -> "initial-snapshot needs a newer release on all seeds";
+            case NO_LATEST_SNAPSHOT -> KNOWN_DATA + ": " + bootstrap.detail();
+            default -> KNOWN_DATA;
+        };
+        return "an operator, since " + reason + ": " + own.instance().name() + " " + describe(own)
+                + (survey.answers().isEmpty() ? "" : "; " + describe(survey));
+    }
+
+    static String missingSnapshot(KnownSnapshot file) {
+        return "no cluster is bootstrapped, since initial-snapshot " + file.path()
+                + " does not exist: correct the setting, or mount its volume";
+    }
+
+    static String founded(BootstrapDecision bootstrap) {
+        KnownSnapshot snapshot = bootstrap.snapshot();
+        return "all seeds are empty"
+                + (snapshot == null ? "" : ", and " + bootstrap.holder() + " " + snapshot.describe());
+    }
+
+    // ---------------------------------------------------------------- recovery
+
+    /** Returns a line for each instance, and a last line with the refusal or, without one, the plan. */
+    static String comparison(RecoveryDecision decision, @Nullable Refusal refusal) {
+        SortedMap<String, String> lines = withoutAnswers(decision.survey());
+        decision.others().forEach((name, other) -> lines.put(name, describeLog(other, decision.own())));
+        lines.put(decision.own().name(), "(this instance) has " + describe(decision.end()));
+        return join(lines, "\n") + "\n" + (refusal == null ? plan(decision) : refusal(refusal, decision));
+    }
+
+    private static String describeLog(Report report, Instance own) {
+        Instance other = report.instance();
+        Position theirs = other.history().end();
+        if (theirs == null || other.isMarkedCorrupt()) {
+            return describe(report);
+        }
+        return "has " + describe(theirs) + (other.clusterId() == own.clusterId() ? "" : " in another cluster");
+    }
+
+    private static String describe(Position end) {
+        return "a log up to index " + end.index() + " (term " + end.term() + ")";
+    }
+
+    private static String plan(RecoveryDecision decision) {
+        return (decision.exports()
+                        ? "This instance cannot vote, so a recovery writes its data to a snapshot for --initial-snapshot."
+                        : "A recovery continues the cluster from this instance alone.")
+                + " Writes after index " + decision.end().index()
+                + " are lost, if an instance that is gone, stopped or corrupt had any.";
+    }
+
+    static String refusal(Refusal refusal, RecoveryDecision decision) {
+        String name = refusal.name();
+        return switch (refusal.reason()) {
+            case OWN_LEADER -> "this instance has a leader";
+            case MAJORITY_REACHABLE -> "a majority of the voters is reachable and has its data";
+            case OTHER_SETTINGS ->
+                "a quorum may be working, since " + describe(decision.survey())
+                        + ". Give those seeds the same settings, or stop them";
+            case OTHER_HAS_LEADER -> name + " has a leader";
+            case OTHER_RUNS_OLDER_RELEASE -> name + " runs an older release: upgrade it, or stop it";
+            case OTHER_HAS_LATER_RECOVERY -> name + " has the data of a later recovery";
+            case OTHER_HAS_NEWER_LOG ->
+                name + " has a newer log: "
+                        + (decision.trigger() == Trigger.FLAG ? "force that seed" : "recover that instance")
+                        + ", or stop it to give up its last writes";
+            case OTHER_CAN_VOTE -> name + " has the same log, and can vote: recover that instance";
+            case OTHER_RECOVERS_TOO -> name + " has the same log, and is about to recover too";
+            default -> ownDataRefusal(refusal.reason(), decision.own().repair());
+        };
+    }
+
+    static String ownDataRefusal(Reason reason, Repair repair) {
+        return switch (reason) {
+            case NO_SNAPSHOT_FORMAT -> "a recovery needs snapshots: add quorate-storage-bbolt to the class path";
+            case NO_DATA -> "this instance has no data, or has not received the whole log of its cluster" + ELSEWHERE;
+            case CORRUPT -> "the data of this instance is corrupt" + ELSEWHERE;
+            case ALREADY_EXPORTED ->
+                "this instance " + repair.file().describe() + " already: use it with --initial-snapshot";
+            case FLAG_ON_LEARNER ->
+                "this instance is no seed, and only seeds vote: remove the setting here. If the quorum is lost, run"
+                        + " \"quoratectl recover\"";
+            case FLAG_ON_REMOVED_MEMBER ->
+                "the log has the removal of this member. Remove the setting, and run \"quoratectl recover\"";
+            case FLAG_ON_PARTIAL_LOG ->
+                "this instance has not received the whole log of its cluster. Force another seed, or use"
+                        + " --initial-snapshot";
+            default -> throw new IllegalArgumentException(reason + " does not concern the data of this instance");
+        };
+    }
+
+    static String forced(boolean byCommand) {
+        return (byCommand ? "the recovery" : "force-new-cluster")
+                + " continues with the whole log of this member, under a new cluster id."
+                + " Writes that had not reached it are lost"
+                + (byCommand ? "" : ". Remove the setting at the next restart");
+    }
+}

@@ -1,0 +1,349 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.PeerTransport;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.server.autopilot.decision.BootstrapDecision;
+import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
+import dev.quorate.server.autopilot.decision.JoinDecision;
+import dev.quorate.server.autopilot.decision.JoinDecision.Action;
+import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Obstacle;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.backup.BackupOwner;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.node.Position;
+import dev.quorate.server.node.SurvivorLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time before Raft starts, in which an instance bootstraps a cluster, asks to join one, or is recovered.
+ *
+ * <p>It works in rounds: ask the seeds, decide, and let {@link Steps} carry the decision out. The process may end at
+ * any point, and the next start goes on from the record. The rounds run on the starting thread; only {@link #answer}
+ * and {@link #state} are also called by others.
+ */
+final class Startup implements AutoCloseable {
+    /** An instance without a leader calls the seeds once per election timeout, and a call may take two. */
+    private static final int LISTEN_ELECTIONS = 3;
+
+    /** For this long after its last call, an instance with data prevents a bootstrap. */
+    private static final int CALLER_ELECTIONS = 10;
+
+    private static final KnownData NO_FILES = new KnownData(List.of(), Optional.empty(), false, List.of());
+
+    private final LocalInstance self;
+    private final Steps steps;
+    private final SeedCalls calls;
+    private final Notices notices;
+    private final Autopilot.Ports ports;
+    private final Autopilot.SnapshotFiles files;
+    private final RepairSteps repair;
+    private Supplier<@Nullable CompletableFuture<?>> next = this::begin;
+    private @Nullable PeerTransport port;
+    private JoinDecision.Memory memory = JoinDecision.Memory.NONE;
+    private long listenMillis; // when the peer port was opened, or the pending recovery began
+    private boolean toldFounderEmpty; // during this round; guarded by this
+    private volatile KnownData knownFiles = NO_FILES;
+    private volatile @Nullable PendingRecovery recovery;
+    private volatile @Nullable Position logEnd; // null until a recovery makes it matter
+
+    Startup(
+            LocalInstance self,
+            Steps steps,
+            SeedCalls calls,
+            Notices notices,
+            Autopilot.Ports ports,
+            Autopilot.SnapshotFiles files) {
+        this.self = self;
+        this.steps = steps;
+        this.calls = calls;
+        this.notices = notices;
+        this.ports = ports;
+        this.files = files;
+        repair = new RepairSteps(self, steps, ports, files.format());
+        calls.reportWith(this::state);
+    }
+
+    /** See {@link Autopilot#advance}. */
+    @Nullable
+    CompletableFuture<?> advance() {
+        return next.get();
+    }
+
+    // ---------------------------------------------------------------- rounds
+
+    private @Nullable CompletableFuture<?> begin() {
+        repair.run();
+        memory = JoinDecision.Memory.NONE;
+        logEnd = null;
+        if (ports.store().requests().pending().equals(Optional.of(Request.RECOVER))) {
+            beginRecovery(Trigger.RECOVER);
+        }
+        if (recovery == null && self.isForcing()) {
+            beginRecovery(Trigger.FLAG);
+        }
+        readFiles(false);
+        if (self.stored() == null || isWaiting()) {
+            return listen();
+        }
+        return ask(
+                survey -> { // a member asks once whether it was removed while it was away
+                    leaveIfTold(survey);
+                    return listen();
+                });
+    }
+
+    private boolean isWaiting() {
+        return recovery != null || (self.isWaiting() && !repair.isDue());
+    }
+
+    /** Opens a peer port for the calls of other instances, unless Raft may start at once. */
+    private @Nullable CompletableFuture<?> listen() {
+        if (!isWaiting()) {
+            return null;
+        }
+        Peers peers = ports.network().open(self.now().id());
+        port = peers.transport();
+        peers.calls().handle(Report.CALL, this::answer);
+        try {
+            peers.transport().start(new NoRaft());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        listenMillis = calls.millis();
+        return beginRound();
+    }
+
+    private synchronized CompletableFuture<?> beginRound() {
+        toldFounderEmpty = false;
+        return ask(this::endRound);
+    }
+
+    private CompletableFuture<?> ask(Function<Survey, @Nullable CompletableFuture<?>> then) {
+        PendingRecovery pending = recovery;
+        CompletableFuture<Survey> answers = new CompletableFuture<>();
+        next = () -> then.apply(answers.join());
+        calls.survey(pending == null ? List.of() : pending.unlistedUrls(), answers::complete);
+        return answers;
+    }
+
+    private CompletableFuture<?> endRound(Survey survey) {
+        readFiles(survey.areAllEmpty(self.now()));
+        decide(survey);
+        if (recovery == null && isWaiting()) {
+            ports.store().requests().pending().map(PendingRecovery::triggerOf).ifPresent(this::beginRecovery);
+        }
+        if (isWaiting()) {
+            reportWait(survey);
+            return after(self.electionMillis() / 3, this::beginRound);
+        }
+        notices.endWait();
+        close();
+        return after(0, () -> {
+            repair.run();
+            return self.isWaiting() ? begin() : null; // an instance that has exported its data looks for a new cluster
+        });
+    }
+
+    private CompletableFuture<?> after(long millis, Supplier<@Nullable CompletableFuture<?>> then) {
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        next = then;
+        ports.timer().schedule(() -> pause.complete(null), millis, TimeUnit.MILLISECONDS);
+        return pause;
+    }
+
+    @Override
+    public void close() {
+        PeerTransport open = port;
+        port = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    // ---------------------------------------------------------------- decisions
+
+    /** Synchronized, so that no call is answered between a decision and the record that follows from it. */
+    private synchronized void decide(Survey survey) {
+        PendingRecovery pending = recovery;
+        if (pending == null) {
+            decideJoin(survey);
+        } else if (pending.decide(survey, hasListened())) {
+            recovery = null;
+            if (self.now().clusterId() == pending.log().clusterId() && !repair.isDue()) {
+                leaveIfTold(survey);
+            }
+        }
+    }
+
+    private void decideJoin(Survey survey) {
+        JoinDecision decision = observe(survey);
+        BootstrapDecision bootstrap = bootstrap(survey);
+        JoinDecision.Result result = decision.next(memory, bootstrap, hasListened(), toldFounderEmpty);
+        memory = decision.remember(memory);
+        switch (result.action()) {
+            case WAIT -> {}
+            case STOP -> throw new AutopilotException(Sentences.unrelatedClusters(survey, self.now()));
+            case LEAVE_AS_REMOVED, LEAVE_FOR_RECOVERY -> steps.leave();
+            case FOUND -> steps.found(bootstrap, survey);
+            case FOLLOW -> {
+                Instance founder = Objects.requireNonNull(result.seed());
+                steps.enterFounding(founder.clusterId(), founder.members(), founder.repair());
+            }
+            case START -> steps.startAsFounder();
+            case JOIN -> steps.join(Objects.requireNonNull(result.seed()), logEnd);
+        }
+        if (result.action() == Action.FOUND || result.action() == Action.FOLLOW || result.action() == Action.JOIN) {
+            logEnd = null; // that log is set aside now
+            if (self.now().stage() == Stage.FOUNDING) {
+                decideJoin(survey); // the same answers may confirm the founding
+            }
+        }
+    }
+
+    private void leaveIfTold(Survey survey) {
+        if (observe(survey).departure() != Action.WAIT) {
+            steps.leave();
+        }
+    }
+
+    private JoinDecision observe(Survey survey) {
+        if (logEnd == null && survey.reportsForkOf(self.now().history())) {
+            // Corrupt data counts as empty, so the instance joins any recovery. That data is never deleted.
+            SurvivorLog log =
+                    self.now().isMarkedCorrupt() ? null : ports.store().readLog();
+            logEnd = log == null ? Position.START : Position.of(log, log.lastWriteIndex());
+        }
+        return new JoinDecision(state().instance(), self.seeds(), survey);
+    }
+
+    private BootstrapDecision bootstrap(Survey survey) {
+        SortedMap<String, Report> seeds = new TreeMap<>(survey.answers());
+        if (self.isSeed()) {
+            seeds.put(self.config().name(), withKnownData(state()));
+        }
+        return BootstrapDecision.of(seeds, BackupOwner.ofSeeds(self.config()));
+    }
+
+    private void beginRecovery(Trigger trigger) {
+        PendingRecovery pending =
+                PendingRecovery.begin(trigger, self, steps, calls, ports.store(), files.format() != null);
+        if (pending != null) {
+            SurvivorLog log = pending.log();
+            logEnd = Position.of(log, log.lastIndex());
+            if (self.stored() == null || self.now().stage() == Stage.MEMBER) {
+                steps.adopt(log.memberId(), log.clusterId(), log.rows().member(log.memberId()));
+            }
+            listenMillis = calls.millis();
+            recovery = pending;
+        }
+    }
+
+    private boolean hasListened() {
+        return calls.millis() - listenMillis >= LISTEN_ELECTIONS * self.electionMillis();
+    }
+
+    private void reportWait(Survey survey) {
+        boolean allEmpty = survey.areAllEmpty(self.now());
+        BootstrapDecision bootstrap = bootstrap(survey);
+        if (allEmpty && bootstrap.needsOperator()) {
+            Report own = withKnownData(state());
+            BootstrapDecision.wrongPath(own.obstacle(), survey).ifPresent(file -> {
+                throw new AutopilotException(Sentences.missingSnapshot(file));
+            });
+            notices.waitFor(Sentences.operatorForBootstrap(bootstrap, own, survey), Sentences.KEEP_OR_GIVE_UP);
+        } else if (recovery == null && (hasListened() || !allEmpty)) {
+            boolean founds = self.now().stage() != Stage.REJOINING
+                    && survey.instances().noneMatch(seed -> seed.stage() == Stage.MEMBER);
+            notices.waitFor(founds ? "all seeds" : "a leader that admits this instance", state(), survey);
+        }
+    }
+
+    // ---------------------------------------------------------------- what the other instances see
+
+    private Report state() {
+        PendingRecovery pending = recovery;
+        Instance own = self.now();
+        return new Report(
+                own.with(own.history().endingAt(logEnd)),
+                new Report.Status(false, true, pending != null && pending.mayForce()));
+    }
+
+    private synchronized CompletionStage<Bytes> answer(Bytes request) {
+        return calls.serve(request, report -> {
+            Instance asking = report.instance();
+            toldFounderEmpty |= asking.stage() == Stage.EMPTY
+                    && self.seeds().members().firstKey().equals(asking.name());
+            return asking.hasData() ? state() : withKnownData(state());
+        });
+    }
+
+    /** Reads the files that an empty seed has to report. Snapshots take long, so they are read only for a bootstrap. */
+    private void readFiles(boolean allSeedsEmpty) {
+        Instance own = self.stored();
+        Supplier<List<KnownSnapshot>> initial = files.initial();
+        if (own == null || own.stage() != Stage.EMPTY || !self.isSeed()) {
+            knownFiles = NO_FILES;
+        } else if (initial == null) {
+            knownFiles = new KnownData(List.of(), files.backup().get(), false, List.of());
+        } else {
+            knownFiles = new KnownData(
+                    List.of(), Optional.empty(), !allSeedsEmpty, allSeedsEmpty ? initial.get() : List.of());
+        }
+    }
+
+    /** Adds to the report of an empty instance which data a bootstrap would have to include. */
+    private Report withKnownData(Report own) {
+        if (own.instance().stage() != Stage.EMPTY) {
+            return own;
+        }
+        List<Instance> callers = Stream.concat(calls.callers(CALLER_ELECTIONS).stream(), Stream.of(own))
+                .map(Report::instance)
+                .toList();
+        KnownData read = knownFiles;
+        KnownData known = new KnownData(callers, read.backup(), read.unread(), read.files());
+        List<KnownSnapshot> snapshots = known.objection() == Obstacle.Kind.SNAPSHOTS ? known.snapshots() : List.of();
+        return own.asResponse(false, new Obstacle(known.objection(), Sentences.objection(known), snapshots));
+    }
+
+    /** Receives nothing: the transport rejects all members, since their cluster id is not 0. */
+    private static final class NoRaft implements PeerTransport.Receiver {
+        @Override
+        public void receive(Message message) {}
+
+        @Override
+        public void receiveSnapshot(Message message, InputStream state) throws IOException {
+            throw new IOException("this instance belongs to no cluster");
+        }
+
+        @Override
+        public void unreachable(long memberId) {}
+
+        @Override
+        public void snapshotSent(long memberId, boolean arrived) {}
+
+        @Override
+        public void removed() {}
+    }
+}

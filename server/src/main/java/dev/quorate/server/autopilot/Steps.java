@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.MemberIds;
+import dev.quorate.server.app.RestartException;
+import dev.quorate.server.autopilot.decision.BootstrapDecision;
+import dev.quorate.server.autopilot.decision.IdentityDecision;
+import dev.quorate.server.autopilot.decision.OldDataDecision;
+import dev.quorate.server.autopilot.state.History;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Repair;
+import dev.quorate.server.autopilot.state.Repair.Step;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.Position;
+import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.MemberSettings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Carries out the decisions that change the id or the data of this instance. Thread-safe.
+ *
+ * <p>Why no step loses a write, even if the process ends in the middle of it:
+ *
+ * <ul>
+ *   <li>Giving up an id writes only the record. The data stays in place.
+ *   <li>{@link #join} and {@link #enterFounding} move the old data aside by one rename, together with its record.
+ *   <li>{@link #force} replaces the WAL by one that has all entries which the store has not made durable.
+ *   <li>{@link #restartLog} replaces the WAL only after {@link RepairSteps} has made all of it durable in the store.
+ *   <li>{@link #settleOldData} deletes a copy only if {@link OldDataDecision} proves that the cluster has its writes.
+ * </ul>
+ */
+final class Steps {
+    private static final Logger LOG = Logs.of(Steps.class);
+
+    private final LocalInstance self;
+    private final MemberConfig config;
+    private final InstanceStore store;
+    private final Actions actions;
+    private final Autopilot.Ports ports;
+
+    Steps(LocalInstance self, Autopilot.Ports ports) {
+        this.self = self;
+        this.ports = ports;
+        config = self.config();
+        store = ports.store();
+        actions = ports.actions();
+    }
+
+    // ---------------------------------------------------------------- start
+
+    /** Reads the record, or stores a random id in an empty directory. */
+    void open() {
+        Bytes record = store.read();
+        Instance stored = record == null ? null : decode(record);
+        boolean flag = config.cluster().forceNew();
+        boolean usable = store.holdsData() && (stored == null || stored.repair().equals(Repair.NONE));
+        if (usable) { // a record that knows of no data is outdated: the member has since run without the autopilot
+            self.setStored(stored != null && stored.hasData() ? stored : null);
+            self.setForcing(flag && (stored == null || !stored.forceSeen()));
+        } else if (stored != null) {
+            self.setStored(stored);
+        } else {
+            List<Instance> copies =
+                    store.readAside().values().stream().map(this::decode).toList();
+            drawId(IdentityDecision.withoutRecord(copies), Repair.NONE);
+        }
+        if (self.stored() != null && !IdentityDecision.areSame(self.now().self().peerUrls(), self.peerUrls())) {
+            move(self.now());
+        }
+        if (config.cluster().autopilot().initialSnapshot().isPresent() && usable) {
+            LOG.info("initial-snapshot has no effect, since this instance has data");
+        }
+        if (flag && !self.isForcing()) {
+            dropForce(
+                    usable
+                            ? "it was set at the previous start too"
+                            : "this instance has no data that it could continue");
+        } else if (!flag && self.stored() != null && self.now().forceSeen()) {
+            self.write(self.now());
+        }
+    }
+
+    private Instance decode(Bytes record) {
+        Instance stored = Instance.tryDecode(record);
+        if (stored == null) {
+            throw new AutopilotException(Sentences.damagedRecord(config));
+        }
+        checkName(stored.self());
+        return stored;
+    }
+
+    private void checkName(Member owner) {
+        if (!owner.name().isEmpty() && !owner.name().equals(config.name())) {
+            throw new AutopilotException(Sentences.otherName(owner, self));
+        }
+    }
+
+    /** Follows a change of the peer URLs, or refuses it. */
+    private void move(Instance old) {
+        SurvivorLog log = old.stage() == Stage.MEMBER ? store.readLog() : null;
+        Map<Long, List<String>> logged = log == null ? Map.of() : log.peerUrls();
+        List<String> inLog = logged.getOrDefault(old.id(), List.of());
+        boolean asks = old.stage() == Stage.MEMBER && !IdentityDecision.areSame(inLog, self.peerUrls());
+        List<List<String>> atPeers = asks ? urlsAtPeers(old, logged.values()) : List.of();
+        switch (IdentityDecision.afterMove(old, self.peerUrls(), self.isSeed(), inLog, atPeers)) {
+            case KEEP -> self.write(old.withSelf(self.member(old.id())));
+            case GIVE_UP -> {
+                if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
+                    drawId(old.history(), old.repair());
+                } else {
+                    LOG.warn("the peer URL of this learner has changed, so it joins as a new member");
+                    leave();
+                }
+            }
+            case STOP -> throw new AutopilotException(Sentences.otherUrls(old.self(), self));
+        }
+    }
+
+    /**
+     * Asks the peers for the URLs of this member. After a {@code member update}, the leader calls the new URL at once,
+     * so that entry may not have reached this member's log.
+     */
+    private List<List<String>> urlsAtPeers(Instance old, Collection<List<String>> logged) {
+        Set<String> peers = new LinkedHashSet<>();
+        logged.forEach(peers::addAll);
+        self.seeds().members().values().forEach(peers::addAll);
+        old.members().forEach(row -> peers.addAll(row.peerUrls()));
+        peers.removeAll(old.self().peerUrls());
+        peers.removeAll(self.peerUrls());
+        List<List<String>> known = new ArrayList<>();
+        for (String url : peers) {
+            if (known.stream().noneMatch(urls -> IdentityDecision.areSame(urls, self.peerUrls()))) {
+                ports.network().membersAt(url).stream()
+                        .filter(row -> row.id() == old.id())
+                        .forEach(row -> known.add(row.peerUrls()));
+            }
+        }
+        return known;
+    }
+
+    /**
+     * Records the ids of the log. The record lacks them if the log was written without the autopilot.
+     *
+     * @param row this member according to its store; null if it is not there yet
+     * @throws AutopilotException if the directory belongs to another instance
+     */
+    void adopt(long memberId, long clusterId, @Nullable Member row) {
+        Instance now = self.stored();
+        if (now != null && now.id() == memberId && now.clusterId() == clusterId) {
+            return;
+        }
+        if (row != null) {
+            checkName(row);
+            if (!IdentityDecision.areSame(row.peerUrls(), self.peerUrls())) {
+                throw new AutopilotException(Sentences.otherUrls(row, self));
+            }
+        }
+        self.write(new Instance(
+                self.member(memberId), Stage.MEMBER, History.of(clusterId), List.of(), false, "", false, Repair.NONE));
+    }
+
+    // ---------------------------------------------------------------- bootstrap and join
+
+    /** Stores a new cluster of all seeds. */
+    void found(BootstrapDecision bootstrap, Survey survey) {
+        KnownSnapshot snapshot = bootstrap.snapshot();
+        List<Member> founders = bootstrap.founders(Stream.concat(Stream.of(self.now()), survey.instances()));
+        long clusterId = nextId();
+        enterFounding(clusterId, founders, snapshot == null ? Repair.NONE : new Repair(Step.RESTORE, snapshot));
+        actions.report(Actions.Kind.FOUND, Long.toHexString(clusterId), Sentences.founded(bootstrap));
+    }
+
+    void enterFounding(long clusterId, List<Member> founders, Repair repair) {
+        setAside(null);
+        // After a restore, the log begins with a snapshot instead of the entries that add the founders.
+        boolean logsFounders = repair.equals(Repair.NONE);
+        self.write(self.now().in(Stage.FOUNDING, History.of(clusterId), founders, logsFounders, repair));
+    }
+
+    /** Makes a founder a member. Only the voter of a restored cluster restores the snapshot. */
+    void startAsFounder() {
+        self.agree();
+        Instance own = self.now();
+        Repair due = own.votes() ? own.repair() : Repair.NONE;
+        self.write(own.in(Stage.MEMBER, own.history(), own.members(), own.founder(), due));
+    }
+
+    /**
+     * Enters the cluster of a member that lists this instance.
+     *
+     * @param logEnd the end of the old log; null unless a recovery lies between the old data and that cluster
+     */
+    void join(Instance member, @Nullable Position logEnd) {
+        setAside(logEnd);
+        self.agree(); // a leader adds a member only after all seeds have agreed
+        History history = member.history().endingAt(null);
+        self.write(self.now().in(Stage.MEMBER, history, member.members(), false, Repair.NONE));
+    }
+
+    private void setAside(@Nullable Position logEnd) {
+        if (!store.holdsData()) {
+            return;
+        }
+        Instance own = self.now();
+        if (logEnd != null && own.stage() == Stage.REJOINING) {
+            self.write(own.with(own.history().endingAt(logEnd))); // OldDataDecision compares this end with the fork
+        }
+        store.setAside(own.id(), false);
+        actions.report(Actions.Kind.SET_ASIDE, config.name(), "this member was removed, and joins again");
+    }
+
+    /** Deletes each copy whose writes the cluster has, and returns the others. Called after the catch-up. */
+    SortedMap<String, OldDataDecision> settleOldData(LongPredicate isRemoved) {
+        SortedMap<String, OldDataDecision> kept = new TreeMap<>();
+        store.readAside().forEach((place, record) -> {
+            OldDataDecision decision =
+                    OldDataDecision.of(Instance.tryDecode(record), self.now().history(), isRemoved);
+            if (decision == OldDataDecision.DELETE) {
+                store.deleteAside(place);
+                actions.report(Actions.Kind.DELETE_OLD_DATA, config.name(), "the new member has caught up");
+            } else {
+                kept.put(place, decision);
+            }
+        });
+        return kept;
+    }
+
+    // ---------------------------------------------------------------- giving up the id
+
+    /** Gives up an id that its cluster no longer has. A mark of corruption and a finished export stay in the record. */
+    void leave() {
+        synchronized (self) {
+            Repair repair = self.now().repair();
+            giveUpId(repair.step() == Step.CORRUPT || repair.step() == Step.EXPORTED ? repair : Repair.NONE);
+        }
+    }
+
+    /** Marks the data as corrupt, if the member can be replaced. Returns the failure to report. */
+    Throwable afterChecksumFailure(Throwable cause) {
+        synchronized (self) {
+            Instance own = self.stored();
+            if (own == null) {
+                return cause;
+            }
+            Optional<String> earlier = corruptCopy();
+            boolean hasOtherSeed = new MemberSettings(0, 0, config).isReplaceable();
+            return switch (IdentityDecision.afterChecksumFailure(own, hasOtherSeed, earlier.isPresent())) {
+                case KEEP -> cause;
+                case STOP -> new AutopilotException(Sentences.secondCorruption(earlier.orElseThrow(), cause));
+                case GIVE_UP -> {
+                    self.setForcing(false);
+                    giveUpId(Repair.of(Step.CORRUPT));
+                    yield new RestartException(Sentences.corruption(cause));
+                }
+            };
+        }
+    }
+
+    private Optional<String> corruptCopy() {
+        return store.readAside().entrySet().stream()
+                .filter(copy ->
+                        Stream.ofNullable(Instance.tryDecode(copy.getValue())).anyMatch(Instance::isMarkedCorrupt))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private void giveUpId(Repair repair) {
+        Instance own = self.now();
+        drawId(own.stage() == Stage.MEMBER ? own.history().leftBy(own.id()) : own.history(), repair);
+    }
+
+    private void drawId(History history, Repair repair) {
+        self.write(Instance.withNewId(self.member(nextId()), history, repair));
+    }
+
+    private long nextId() {
+        return MemberIds.ofRandom(ports.random().getAsLong());
+    }
+
+    // ---------------------------------------------------------------- recovery
+
+    /**
+     * Continues a log as its only voter, under a new cluster id.
+     *
+     * @param raisesRevision false for {@code force-new-cluster}, which keeps the revision as etcd does
+     */
+    void force(SurvivorLog log, boolean raisesRevision, Survey survey) {
+        Instance next = new Instance(
+                self.member(log.memberId()),
+                Stage.MEMBER,
+                self.now().history().forkedAt(log, log.lastIndex(), nextId()),
+                List.of(),
+                false,
+                self.now().agreedSeeds(),
+                config.cluster().forceNew(),
+                raisesRevision ? Repair.of(Step.BUMP) : Repair.NONE);
+        store.backupHistory().forkAt(Position.of(log, log.lastIndex()));
+        store.replaceLog(next.encode(), log, log.wholeAlone());
+        self.setStored(next);
+        self.setForcing(false);
+        String former = Long.toHexString(log.clusterId());
+        actions.report(
+                Actions.Kind.FORCE,
+                Long.toHexString(next.clusterId()),
+                "no quorum of cluster " + former + " is reachable");
+        LOG.atWarn()
+                .addKeyValue("former-cluster-id", former)
+                .addKeyValue("last-index", log.lastIndex())
+                .addKeyValue("seeds", Sentences.describe(survey))
+                .log(Sentences.forced(raisesRevision));
+    }
+
+    /** Records that {@code force-new-cluster} has no effect, so that it has none at a later start either. */
+    void dropForce(String reason) {
+        self.setForcing(false);
+        if (self.stored() != null && !self.now().forceSeen()) {
+            self.write(self.now());
+        }
+        LOG.atWarn()
+                .addKeyValue("reason", reason)
+                .log("force-new-cluster has no effect; remove it. It acts again only after a start without it");
+    }
+
+    void skipRevisions(long last, long next) {
+        self.write(self.now().with(self.now().history().skipping(last, next)));
+    }
+
+    /** Ends a repair with a log that begins at the store. */
+    void restartLog(SurvivorLog log) {
+        Instance next = self.now().with(Repair.NONE);
+        store.replaceLog(next.encode(), log, log.log());
+        self.setStored(next);
+    }
+
+    /** Gives up the id before an export, since the store is about to get entries that may not be committed. */
+    void beginExport() {
+        giveUpId(Repair.of(Step.EXPORT));
+    }
+
+    void endExport(KnownSnapshot file) {
+        drawId(History.of(0), new Repair(Step.EXPORTED, file));
+    }
+}

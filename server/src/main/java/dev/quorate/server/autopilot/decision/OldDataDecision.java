@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot.decision;
+
+import dev.quorate.server.autopilot.state.History;
+import dev.quorate.server.autopilot.state.Instance;
+import java.util.function.LongPredicate;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a copy of the data that was set aside is deleted. This is the only decision that deletes a copy.
+ *
+ * <p>A deletion loses no acknowledged write, because all of these conditions hold:
+ *
+ * <ol>
+ *   <li>The member that has replaced the copy has caught up with a leader, so this directory has that cluster's data.
+ *   <li>That cluster has every write of the copy. Either no forced recovery lies between the two, or the log of the
+ *       copy ends before the fork.
+ *   <li>That cluster has removed the member that wrote the copy. Two restores with one token have the same cluster id,
+ *       but only the true successor has removed this member. A record of release 0.0.4 names no such member, so there
+ *       the cluster id alone decides.
+ *   <li>The copy has a readable record, and has never failed a checksum.
+ * </ol>
+ */
+@API(status = API.Status.INTERNAL)
+public enum OldDataDecision {
+    DELETE,
+    /** The cluster has all writes of the copy, but a person should look at the disk first. */
+    KEEP_CORRUPT,
+    /** The copy is corrupt, and may have writes that the cluster lacks. */
+    KEEP_CORRUPT_WITH_WRITES,
+    /** The copy may have writes that the cluster lacks. */
+    KEEP_WITH_WRITES;
+
+    /**
+     * Decides for one copy, after the member has caught up.
+     *
+     * @param copy the record that lies with the copy; null if it is not readable
+     * @param current the history of the member that has replaced the copy
+     * @param isRemoved tells whether the cluster of that member has removed an id
+     */
+    public static OldDataDecision of(@Nullable Instance copy, History current, LongPredicate isRemoved) {
+        if (copy == null) {
+            return KEEP_WITH_WRITES;
+        }
+        History old = copy.history();
+        boolean hasAllWrites = current.contains(old) && (old.formerId() == 0 || isRemoved.test(old.formerId()));
+        if (copy.isMarkedCorrupt()) {
+            // The end of a corrupt log is not known, so any recovery in between may have lost some of its writes.
+            return hasAllWrites && current.forkFrom(old).isEmpty() ? KEEP_CORRUPT : KEEP_CORRUPT_WITH_WRITES;
+        }
+        return hasAllWrites ? DELETE : KEEP_WITH_WRITES;
+    }
+}

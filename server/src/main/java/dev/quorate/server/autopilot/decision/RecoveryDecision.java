@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot.decision;
+
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Repair;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.node.Position;
+import dev.quorate.server.node.SurvivorLog;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether {@code quoratectl recover} or {@code force-new-cluster} acts on this instance, the survivor.
+ *
+ * <p>A recovery gives up the writes that the survivor lacks. So it is refused if a quorum is reachable or may be
+ * working, and if a reachable instance has a newer log. It deletes no data of other instances, and keeps the whole log
+ * of the survivor.
+ *
+ * @param end the last entry in the survivor's log
+ * @param exports whether the survivor cannot vote, so that a recovery writes a snapshot instead
+ * @param others the latest report of each other instance that has answered or called, by name
+ * @param survey the answers of the last round
+ */
+@API(status = API.Status.INTERNAL)
+public record RecoveryDecision(
+        Trigger trigger, Instance own, Position end, boolean exports, SortedMap<String, Report> others, Survey survey) {
+    /** What has asked for the recovery. */
+    public enum Trigger {
+        /** The setting {@code force-new-cluster}. */
+        FLAG,
+        /** {@code quoratectl recover} without {@code --yes}, which changes nothing. */
+        CHECK,
+        /** {@code quoratectl recover --yes}. */
+        RECOVER
+    }
+
+    /** What the survivor does. */
+    public enum Action {
+        /** It asks again, since instances with data may still call. */
+        LISTEN,
+        /** It gives the reason of the refusal, and goes on without a recovery. */
+        REFUSE,
+        /** It exits with the reason of the refusal. */
+        STOP,
+        /** It tells the operator what a recovery would do. */
+        DESCRIBE,
+        /** It restarts, since a recovery needs the log of a stopped member. The startup then decides again. */
+        RESTART,
+        /** It continues its log as the only voter, under a new cluster id. */
+        FORCE,
+        /** It gives up its id, and writes its data to a snapshot. */
+        EXPORT
+    }
+
+    /** Why a recovery is refused. */
+    public enum Reason {
+        NO_SNAPSHOT_FORMAT,
+        NO_DATA,
+        CORRUPT,
+        ALREADY_EXPORTED,
+        FLAG_ON_LEARNER,
+        FLAG_ON_REMOVED_MEMBER,
+        FLAG_ON_PARTIAL_LOG,
+        OWN_LEADER,
+        MAJORITY_REACHABLE,
+        /** A seed runs with other settings. It does not answer, but may be part of a quorum. */
+        OTHER_SETTINGS,
+        OTHER_HAS_LEADER,
+        OTHER_RUNS_OLDER_RELEASE,
+        OTHER_HAS_LATER_RECOVERY,
+        OTHER_HAS_NEWER_LOG,
+        OTHER_CAN_VOTE,
+        OTHER_RECOVERS_TOO
+    }
+
+    /** @param name the instance that causes the refusal; empty if the reason concerns no single other instance */
+    public record Refusal(Reason reason, String name) {}
+
+    /** @param refusal null unless the action is REFUSE or STOP */
+    public record Result(Action action, @Nullable Refusal refusal) {}
+
+    /**
+     * Returns why the data of an instance allows no recovery, whatever the other instances report.
+     *
+     * @param log null if the instance has no log that may be used
+     */
+    public static Optional<Refusal> ofOwnData(
+            Trigger trigger, boolean isSeed, Repair repair, @Nullable SurvivorLog log, boolean hasSnapshotFormat) {
+        boolean removed = log != null && log.isRemoved(log.lastIndex());
+        boolean whole = log != null && isWhole(log);
+        if (trigger == Trigger.FLAG) {
+            if (!isSeed) {
+                return because(Reason.FLAG_ON_LEARNER);
+            } else if (removed) {
+                return because(Reason.FLAG_ON_REMOVED_MEMBER);
+            }
+            return whole ? Optional.empty() : because(Reason.FLAG_ON_PARTIAL_LOG);
+        } else if (!hasSnapshotFormat) {
+            return because(Reason.NO_SNAPSHOT_FORMAT);
+        } else if (whole || removed) {
+            return Optional.empty();
+        }
+        return switch (repair.step()) {
+            case CORRUPT -> because(Reason.CORRUPT);
+            case EXPORTED -> because(Reason.ALREADY_EXPORTED);
+            default -> because(Reason.NO_DATA);
+        };
+    }
+
+    /** Returns whether a survivor cannot become the only voter. */
+    public static boolean cannotVote(boolean isSeed, SurvivorLog log) {
+        return !isSeed || log.isRemoved(log.lastIndex());
+    }
+
+    /** Returns whether a log has come as far as the entry that adds its own member. */
+    private static boolean isWhole(SurvivorLog log) {
+        ConfState members = log.membersAt(log.lastIndex());
+        return members.voters().contains(log.memberId()) || members.learners().contains(log.memberId());
+    }
+
+    /** Returns the URLs of the voters in a log that the list of seeds lacks, as during a change of that list. */
+    public static List<String> unlistedUrls(SurvivorLog log, InitialCluster seeds) {
+        Map<Long, List<String>> urls = log.peerUrls();
+        return log.membersAt(log.lastIndex()).voters().stream()
+                .filter(id -> id != log.memberId())
+                .flatMap(id -> urls.getOrDefault(id, List.of()).stream())
+                .filter(url -> seeds.members().values().stream().noneMatch(listed -> listed.contains(url)))
+                .toList();
+    }
+
+    /**
+     * Decides for a survivor that has not started Raft.
+     *
+     * @param hasListened whether its peer port has been open long enough for each running learner to call
+     */
+    public Result beforeRaft(SurvivorLog log, int seedCount, boolean hasListened) {
+        Optional<Refusal> refusal = ofOthers().or(() -> ofMajority(log, seedCount));
+        if (refusal.isPresent()) {
+            return new Result(Action.REFUSE, refusal.get());
+        } else if (!survey.refusals().isEmpty()) {
+            return new Result(
+                    trigger == Trigger.FLAG ? Action.STOP : Action.REFUSE, new Refusal(Reason.OTHER_SETTINGS, ""));
+        } else if (trigger == Trigger.FLAG) { // the flag compares only the seeds, so it need not wait for learners
+            return new Result(hasListened || survey.isComplete() ? Action.FORCE : Action.LISTEN, null);
+        } else if (!hasListened) {
+            return new Result(Action.LISTEN, null);
+        } else if (trigger == Trigger.CHECK) {
+            return new Result(Action.DESCRIBE, null);
+        }
+        return new Result(exports ? Action.EXPORT : Action.FORCE, null);
+    }
+
+    /** Decides for a survivor that runs Raft. */
+    public Result whileRunning(boolean hasLeader) {
+        Optional<Refusal> refusal;
+        if (hasLeader) {
+            refusal = because(Reason.OWN_LEADER);
+        } else if (end.index() == 0) {
+            refusal = because(Reason.NO_DATA);
+        } else {
+            refusal = ofOthers()
+                    .or(() -> survey.refusals().isEmpty() ? Optional.empty() : because(Reason.OTHER_SETTINGS));
+        }
+        return refusal.map(found -> new Result(Action.REFUSE, found))
+                .orElse(new Result(trigger == Trigger.CHECK ? Action.DESCRIBE : Action.RESTART, null));
+    }
+
+    /** Returns why the cluster needs no recovery, or another instance is the better survivor. */
+    private Optional<Refusal> ofOthers() {
+        return others.values().stream()
+                .filter(other -> other.status().hasLeader())
+                .map(other ->
+                        new Refusal(Reason.OTHER_HAS_LEADER, other.instance().name()))
+                .findFirst()
+                .or(() -> others.values().stream()
+                        .filter(other -> !other.instance().isMarkedCorrupt())
+                        .flatMap(other -> compareWith(other).stream()
+                                .map(reason ->
+                                        new Refusal(reason, other.instance().name())))
+                        .findFirst());
+    }
+
+    private Optional<Reason> compareWith(Report report) {
+        Instance other = report.instance();
+        Position theirs = other.history().end();
+        if (trigger != Trigger.FLAG && !report.status().recovers()) {
+            return Optional.of(Reason.OTHER_RUNS_OLDER_RELEASE);
+        } else if (other.clusterId() != own.clusterId()) {
+            return other.history().forkFrom(own.history()).map(fork -> Reason.OTHER_HAS_LATER_RECOVERY);
+        } else if (theirs == null || theirs.compareTo(end) < 0) {
+            return Optional.empty();
+        } else if (theirs.compareTo(end) > 0) {
+            return Optional.of(Reason.OTHER_HAS_NEWER_LOG);
+        } else if (exports) {
+            return other.votes() ? Optional.of(Reason.OTHER_CAN_VOTE) : Optional.empty();
+        }
+        // Of two survivors with the same log that recover at the same time, the one with the lower name acts.
+        boolean precedes = report.status().forcing() && other.name().compareTo(own.name()) < 0;
+        return precedes ? Optional.of(Reason.OTHER_RECOVERS_TOO) : Optional.empty();
+    }
+
+    /**
+     * Refuses if a majority of the voters is reachable, since they can elect a leader. A change of the membership that
+     * may be uncommitted counts against that majority, so that a cluster which is stuck in such a change can recover.
+     */
+    private Optional<Refusal> ofMajority(SurvivorLog log, int seedCount) {
+        Set<Long> committed = new HashSet<>(log.membersAt(log.commitIndex()).voters());
+        if (own.founder() && log.commitIndex() < own.members().size()) { // a crash has torn the entries of the founders
+            own.members().forEach(founder -> committed.add(founder.id()));
+        }
+        List<Long> latest = log.membersAt(log.lastIndex()).voters();
+        Set<Long> certain = committed.stream().filter(latest::contains).collect(Collectors.toSet());
+        Set<Long> possible = new HashSet<>(committed);
+        possible.addAll(latest);
+        int votersMax = Math.max(possible.size(), seedCount);
+        int reachable = own.stage() == Stage.MEMBER && certain.contains(log.memberId()) ? 1 : 0;
+        for (Report seed : others.values()) {
+            Instance other = seed.instance();
+            boolean votes = certain.contains(other.id()) || other.votes();
+            if (votes && other.stage() == Stage.MEMBER && other.clusterId() == log.clusterId()) {
+                possible.add(other.id());
+                reachable++;
+            }
+        }
+        return reachable > Math.min(possible.size(), votersMax) / 2
+                ? because(Reason.MAJORITY_REACHABLE)
+                : Optional.empty();
+    }
+
+    private static Optional<Refusal> because(Reason reason) {
+        return Optional.of(new Refusal(reason, ""));
+    }
+}

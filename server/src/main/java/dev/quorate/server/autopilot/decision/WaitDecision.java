@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot.decision;
+
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.node.Position;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+
+/** Decides which remedy an instance advises while it waits for the seeds. */
+@API(status = API.Status.INTERNAL)
+public enum WaitDecision {
+    /** The wait may end by itself. */
+    NO_ADVICE,
+    SPLIT_BRAIN,
+    /** Some seeds do not answer, and this instance has no data. */
+    START_SEEDS,
+    /** Some seeds do not answer, and this instance has data from which the cluster could be recovered. */
+    START_SEEDS_OR_RECOVER,
+    /** No seed is a member, but a removed one still has data. */
+    ONLY_REMOVED_SEEDS,
+    /** A majority of the seeds has lost its data, and the remaining seeds have not received any. */
+    NOTHING_RECEIVED,
+    MAJORITY_LOST,
+    /** This is the only seed, and the other voters of its cluster are missing. */
+    ONLY_SEED;
+
+    public static WaitDecision of(Report own, InitialCluster seeds, Survey survey) {
+        Instance self = own.instance();
+        if (survey.answers().values().stream().anyMatch(own::isSplitFrom)) {
+            return SPLIT_BRAIN;
+        } else if (!survey.silences().isEmpty()) {
+            return self.hasData() ? START_SEEDS_OR_RECOVER : START_SEEDS;
+        } else if (!survey.isComplete()) {
+            return NO_ADVICE;
+        }
+        List<Instance> all = Stream.concat(survey.instances(), Stream.of(self)).toList();
+        List<Instance> allSeeds =
+                all.stream().filter(one -> one.isSeedOf(seeds)).toList();
+        List<Instance> members =
+                allSeeds.stream().filter(seed -> seed.stage() == Stage.MEMBER).toList();
+        if (members.isEmpty() && allSeeds.stream().anyMatch(Instance::hasData)) {
+            return ONLY_REMOVED_SEEDS;
+        } else if (!members.isEmpty() && survey.withLeader().findAny().isEmpty() && !hasMajority(members, seeds)) {
+            return all.stream().allMatch(WaitDecision::hasReceivedNothing) ? NOTHING_RECEIVED : MAJORITY_LOST;
+        }
+        return survey.answers().isEmpty() && self.hasData() ? ONLY_SEED : NO_ADVICE;
+    }
+
+    /** Returns whether a majority of the seeds votes in one cluster. */
+    private static boolean hasMajority(List<Instance> members, InitialCluster seeds) {
+        Map<Long, Long> voters = members.stream()
+                .filter(Instance::votes)
+                .collect(Collectors.groupingBy(Instance::clusterId, Collectors.counting()));
+        return voters.values().stream()
+                .anyMatch(count -> count > seeds.members().size() / 2);
+    }
+
+    private static boolean hasReceivedNothing(Instance one) {
+        return !one.hasData() || Position.START.equals(one.history().end());
+    }
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot.state;
+
+import dev.quorate.server.autopilot.state.Instance.Stage;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+
+/**
+ * What the other seeds have answered in one round of calls. Each seed is in exactly one of the maps, by its name.
+ *
+ * @param refusals the seeds that run with other settings, each with an explanation for people
+ * @param silences the seeds that have not answered, each with an explanation for people
+ */
+@API(status = API.Status.INTERNAL)
+public record Survey(
+        SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
+    public Stream<Instance> instances() {
+        return answers.values().stream().map(Report::instance);
+    }
+
+    /** Returns whether every other seed has answered. */
+    public boolean isComplete() {
+        return refusals.isEmpty() && silences.isEmpty();
+    }
+
+    /** Returns whether every other seed has answered that it is empty, and the asking instance is empty too. */
+    public boolean areAllEmpty(Instance asking) {
+        return isComplete()
+                && Stream.concat(Stream.of(asking), instances()).allMatch(seed -> seed.stage() == Stage.EMPTY);
+    }
+
+    /** Returns whether a member has said that the id of the asking instance was removed. */
+    public boolean reportsRemoval() {
+        return answers.values().stream().anyMatch(Report::removed);
+    }
+
+    /** Returns whether a seed belongs to a forced recovery that has left a history. */
+    public boolean reportsForkOf(History own) {
+        return instances().anyMatch(seed -> seed.history().forkFrom(own).isPresent());
+    }
+
+    /** Returns the seeds that have a leader. */
+    public Stream<Instance> withLeader() {
+        return answers.values().stream()
+                .filter(answer -> answer.status().hasLeader())
+                .map(Report::instance);
+    }
+
+    /** Returns the instances that have a cluster, the asking one included, if those clusters are unrelated. */
+    public List<Instance> inUnrelatedClusters(Instance asking) {
+        List<Instance> holders = Stream.concat(Stream.of(asking), instances())
+                .filter(instance -> instance.clusterId() != 0)
+                .toList();
+        boolean related = holders.stream()
+                .allMatch(one -> one.history().isRelatedTo(holders.get(0).history()));
+        return related ? List.of() : holders;
+    }
+}
