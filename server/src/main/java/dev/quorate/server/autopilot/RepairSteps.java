@@ -173,8 +173,11 @@ final class RepairSteps {
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
                 batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
             }
-            own.members()
-                    .forEach(row -> batch.put(Buckets.MEMBERS, MemberRecords.key(row.id()), MemberRecords.encode(row)));
+            // The old cluster may have added an empty seed that never learned of it. That seed founds with the same id.
+            for (Member founder : own.members()) {
+                batch.delete(Buckets.MEMBERS_REMOVED, MemberRecords.key(founder.id()));
+                batch.put(Buckets.MEMBERS, MemberRecords.key(founder.id()), MemberRecords.encode(founder));
+            }
             engine.write(batch, index);
             return startHistory(engine, index, 1, new HardState(1, 0, index));
         }));

@@ -83,6 +83,11 @@ final class Sentences {
                 + " away to let the next startup replace the member. Cause: " + FailureText.of(cause);
     }
 
+    static String corruptRestore(Throwable cause) {
+        return "the store into which this seed restores the snapshot is corrupt. Check the disk; then stop all seeds,"
+                + " move their data dirs away, and start them again. Cause: " + FailureText.of(cause);
+    }
+
     static Problem keptData(String place, OldDataDecision decision) {
         String stops = ". Until then, a second corruption stops this member";
         return switch (decision) {

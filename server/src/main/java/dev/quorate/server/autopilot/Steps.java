@@ -263,7 +263,10 @@ final class Steps {
             Optional<String> earlier = corruptCopy();
             boolean hasOtherSeed = new MemberSettings(0, 0, config).isReplaceable();
             return switch (IdentityDecision.afterChecksumFailure(own, hasOtherSeed, earlier.isPresent())) {
-                case KEEP -> cause;
+                case KEEP ->
+                    own.repair().step() == Step.RESTORE
+                            ? new AutopilotException(Sentences.corruptRestore(cause))
+                            : cause;
                 case STOP -> new AutopilotException(Sentences.secondCorruption(earlier.orElseThrow(), cause));
                 case GIVE_UP -> {
                     self.setForcing(false);

@@ -270,6 +270,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                     .asides
                     .values()
                     .removeIf(aside -> pod.directory.isCorrupt(aside.data())); // as its message advises
+        } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("restores the snapshot")) {
+            pods.stream().filter(seed -> seed.seed).forEach(this::wipe); // as its message advises
         } else if (cause instanceof AutopilotException
                 && quiet
                 && FailureText.of(cause).contains("put it back")) {

@@ -4,7 +4,11 @@ package dev.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.autopilot.state.History;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.tests.datadir.FileTree;
@@ -258,6 +262,27 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         restoreFirstSeed(backup);
         startAll(SEEDS);
         awaitLog("is kept, since it may have writes");
+    }
+
+    /** The lost cluster had added the empty seed b, and its backup shows that. But b never learned of it. */
+    @Test
+    void promotesAFounderThatTheRestoredSnapshotLists() throws Exception {
+        seeds = List.of("a", "b");
+        EmbeddedMember source = startCopy("source");
+        long id = source.cluster()
+                .memberAdd(List.of(url("b")), true)
+                .join()
+                .member()
+                .id();
+        save(source, work.resolve("backup.db"));
+        Member self = new Member(id, "b", List.of(url("b")), List.of(), true);
+        Files.write(
+                Files.createDirectories(work.resolve("b/member")).resolve("autopilot"),
+                Instance.withNewId(self, History.of(0), Repair.NONE).encode().toArray());
+
+        Map<String, EmbeddedMember> members = startAll(seeds, "initial-snapshot=" + work.resolve("backup.db"));
+
+        assertThat(names(of(members, "b"), false)).containsExactly("a", "b");
     }
 
     /** Copies the directory of an idle member, as a crash would leave it. The store of rocksdb has nothing yet. */
