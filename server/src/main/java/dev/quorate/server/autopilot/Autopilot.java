@@ -9,7 +9,6 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.autopilot.MemberAutopilot.Running;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
@@ -40,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class Autopilot implements AutoCloseable {
-    private final Ports ports;
     private final LocalInstance self;
     private final Steps steps;
-    private final Notices notices;
-    private final SeedCalls calls;
+    private final Copies copies;
+    private final Parts parts;
+    private final RepairSteps repair;
     private final Startup startup;
     private volatile @Nullable MemberAutopilot running;
 
@@ -57,6 +56,9 @@ public final class Autopilot implements AutoCloseable {
             LongSupplier random,
             Actions actions,
             ProblemList problems) {}
+
+    /** The objects that serve both the startup and the running member. */
+    record Parts(LocalInstance self, Steps steps, Copies copies, SeedCalls calls, Notices notices, Ports ports) {}
 
     /** The connections to the other instances. */
     public interface Network {
@@ -89,14 +91,16 @@ public final class Autopilot implements AutoCloseable {
      * @throws AutopilotException if the directory is damaged or belongs to another instance
      */
     public Autopilot(MemberConfig config, Ports ports, SnapshotFiles files, Consumer<String> waitListener) {
-        this.ports = ports;
+
         self = new LocalInstance(config, ports.store());
         steps = new Steps(self, ports);
         steps.open();
-        notices = new Notices(self, ports.actions().metrics(), ports.clock(), waitListener);
+        Notices notices = new Notices(self, ports.actions().metrics(), ports.clock(), waitListener);
         ports.problems().watch(notices::current, notices);
-        calls = new SeedCalls(self, ports, notices);
-        startup = new Startup(self, steps, calls, notices, ports, files);
+        copies = new Copies(self, steps, notices, ports.store());
+        parts = new Parts(self, steps, copies, new SeedCalls(self, ports, notices), notices, ports);
+        repair = new RepairSteps(self, steps, ports, files.format());
+        startup = new Startup(parts, repair, files);
     }
 
     /**
@@ -126,14 +130,23 @@ public final class Autopilot implements AutoCloseable {
         return own != null && own.history().hasSkipped(revision);
     }
 
+    /** Names the copies that take up space in the data directory, and says whether they may be deleted. Blocks. */
+    public String describeCopies() {
+        return Sentences.spaceOfCopies(copies.decide(null));
+    }
+
     /** Creates the autopilot of the restored member. Called before its peer transport starts. */
     public MemberAutopilot attach(
             long memberId, long clusterId, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
         steps.adopt(memberId, clusterId, member.membership().member(memberId));
-        MemberAutopilot pilot =
-                new MemberAutopilot(self, steps, calls, notices, ports, new Running(member, peers, faults));
+        MemberAutopilot pilot = new MemberAutopilot(parts, member, peers, faults);
         running = pilot;
         return pilot;
+    }
+
+    /** Called when the member serves clients. Only then does {@code quoratectl recover} report its success. */
+    public void announceReady() {
+        repair.announceReady();
     }
 
     /** Records a removal or a corruption, so that the next start joins again. Returns the failure to report. */

@@ -65,6 +65,8 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class InstanceFolder implements InstanceStore, AutoCloseable {
     private static final String RECORD = "autopilot";
+    private static final String REMOVED = "member.removed";
+    private static final String RETAINED = "member.retained";
 
     private final Path data;
     private final Path member;
@@ -99,8 +101,8 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         this.storage = storage;
         this.requests = requests;
         member = data.resolve("member");
-        removed = data.resolve("member.removed");
-        retained = data.resolve("member.retained");
+        removed = data.resolve(REMOVED);
+        retained = data.resolve(RETAINED);
         unlock = locking.get();
     }
 
@@ -315,17 +317,20 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     public synchronized SortedMap<String, Bytes> readAside() {
         SortedMap<String, Bytes> records = new TreeMap<>();
         try {
-            for (Path parent : List.of(removed, retained)) {
-                for (Path copy : list(parent)) {
-                    if (Files.exists(copy.resolve(RECORD))) {
-                        records.put(copy.toString(), Bytes.wrap(Files.readAllBytes(copy.resolve(RECORD))));
-                    }
-                }
+            for (Path copy : copiesIn(data)) {
+                records.put(copy.toString(), Bytes.wrap(Files.readAllBytes(copy.resolve(RECORD))));
             }
             return records;
         } catch (IOException e) {
             throw failure("read", e);
         }
+    }
+
+    /** Returns the copies that were set aside in a data directory. */
+    public static List<Path> copiesIn(Path data) throws IOException {
+        return Stream.concat(list(data.resolve(REMOVED)).stream(), list(data.resolve(RETAINED)).stream())
+                .filter(copy -> Files.exists(copy.resolve(RECORD)))
+                .toList();
     }
 
     private Path copyAt(String place) {

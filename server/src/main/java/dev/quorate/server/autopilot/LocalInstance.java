@@ -2,6 +2,7 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -42,6 +43,12 @@ final class LocalInstance {
     boolean isWaiting() {
         Instance now = instance;
         return forcing || (now != null && now.stage() != Stage.MEMBER);
+    }
+
+    /** Returns whether the record has other peer URLs than the settings. Raft must not start then. */
+    boolean hasMoved() {
+        Instance now = instance;
+        return now != null && !IdentityDecision.areSame(now.self().peerUrls(), peerUrls());
     }
 
     /** Returns whether {@code force-new-cluster} is new at this start, and has neither acted nor been dropped. */

@@ -11,7 +11,6 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.decision.JoinDecision;
-import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -25,7 +24,6 @@ import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.Position;
 import dev.quorate.server.replication.Replication;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +39,7 @@ public final class MemberAutopilot {
     private static final int TICKS_PER_ELECTION = 4;
 
     private final LocalInstance self;
-    private final Steps steps;
+    private final Copies copies;
     private final SeedCalls seeds;
     private final Notices notices;
     private final Autopilot.Ports ports;
@@ -53,7 +51,7 @@ public final class MemberAutopilot {
     private final CompletableFuture<Void> voting = new CompletableFuture<>();
     private volatile @Nullable MembershipReconciler duties;
     private volatile boolean applying = true;
-    private volatile boolean keepsOldData;
+    private volatile boolean keepsOldData = true;
     private volatile boolean responding; // to quoratectl recover
 
     // Confined to the timer.
@@ -62,19 +60,15 @@ public final class MemberAutopilot {
     private int leaderlessTicks;
     private boolean asking;
 
-    /** The restored member, its peer transport, and the handler that stops it. */
-    record Running(dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {}
-
-    MemberAutopilot(
-            LocalInstance self, Steps steps, SeedCalls seeds, Notices notices, Autopilot.Ports ports, Running running) {
-        this.self = self;
-        this.steps = steps;
-        this.seeds = seeds;
-        this.notices = notices;
-        this.ports = ports;
-        member = running.member();
-        peers = running.peers();
-        faults = running.faults();
+    MemberAutopilot(Autopilot.Parts parts, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
+        self = parts.self();
+        copies = parts.copies();
+        seeds = parts.calls();
+        notices = parts.notices();
+        ports = parts.ports();
+        this.member = member;
+        this.peers = peers;
+        this.faults = faults;
         own = self.now();
         membership = member.membership();
         seeds.reportWith(this::state);
@@ -109,20 +103,24 @@ public final class MemberAutopilot {
         return leader == own.id() || (leader != 0 && peers.transport().connectedNanos(leader) >= 0);
     }
 
+    private Position ownEnd() {
+        Consensus raft = member.replication().consensus();
+        return new Position(raft.lastTerm(), raft.status().lastIndex());
+    }
+
     private Report state() {
         Instance now = self.now();
         if (now.stage() != Stage.MEMBER) {
             return new Report(now, new Report.Status(false, true, false));
         }
-        Consensus raft = duties == null ? null : member.replication().consensus();
-        Position end = raft == null
-                ? null
-                : new Position(raft.lastTerm(), raft.status().lastIndex());
-        ConsensusStatus status = raft == null ? null : raft.status();
+        Position end = duties == null ? null : ownEnd();
+        ConsensusStatus status =
+                end == null ? null : member.replication().consensus().status();
         long leader = status != null && hasLeader(status) ? status.leaderId() : 0;
         return new Report(
                 now.in(Stage.MEMBER, now.history().endingAt(end), membership.members(), false, now.repair()),
-                new Report.Status(leader != 0, applying, false, true, leader));
+                new Report.Status(
+                        leader != 0, applying, false, true, leader, end == null ? null : copies.endLaterThan(end)));
     }
 
     private CompletionStage<Bytes> answer(Bytes request) {
@@ -158,8 +156,7 @@ public final class MemberAutopilot {
             }
         }
         if (keepsOldData && ticks % (ELECTIONS_BETWEEN_CHECKS * TICKS_PER_ELECTION) == 0) {
-            keepsOldData = false;
-            member.runMaintenance(this::settleOldData);
+            settleOldData();
         }
         if (!hasLeader(status)) {
             if (++leaderlessTicks % TICKS_PER_ELECTION == 0 && !asking) {
@@ -175,12 +172,12 @@ public final class MemberAutopilot {
                 notices.endWait();
             }
         } else if (!published.isDone() || row == null) {
-            notices.waitFor("the log of the leader", "");
+            notices.waitFor("the log of the leader" + Sentences.untilThen(copies.laterThan(ownEnd())), "");
         } else if (row.learner() && self.isSeed() && !wasLearner()) {
             notices.waitFor("the promotion of this seed; the log of the leader says what hinders it", "");
         } else {
             voting.complete(null);
-            member.runMaintenance(this::settleOldData);
+            settleOldData();
         }
     }
 
@@ -207,27 +204,42 @@ public final class MemberAutopilot {
     private void respond(Request request, Survey survey) {
         RecoverRequests requests = ports.store().requests();
         Report now = state().checkedAgainst(survey.answers().values());
-        Position end = now.instance().history().end();
+        Position end = now.latestEnd();
         if (end == null || requests.pending().orElse(null) != request) {
             responding = false;
             return;
         }
         RecoveryDecision decision = new RecoveryDecision(
-                PendingRecovery.triggerOf(request), now.instance(), end, !self.isSeed(), seeds.reports(survey), survey);
-        RecoveryDecision.Result result = decision.whileRunning(now.status().hasLeader());
+                PendingRecovery.triggerOf(request),
+                now.instance(),
+                end,
+                !self.isSeed() || now.status().copyEnd() != null,
+                seeds.reports(survey),
+                survey);
+        boolean hasMarkedCopy = ports.store().readAside().values().stream()
+                .map(Instance::tryDecode)
+                .anyMatch(copy -> copy != null && copy.isMarkedCorrupt());
+        RecoveryDecision.Result result =
+                decision.whileRunning(now.status().hasLeader(), hasMarkedCopy && !voting.isDone());
         if (result.action() == RecoveryDecision.Action.RESTART) {
             requests.respond(request, State.ACCEPTED, "restarting the member");
             faults.fail(new RestartException("quoratectl recover has asked for a recovery"));
         } else {
-            PendingRecovery.respond(requests, decision, result);
+            PendingRecovery.respond(ports.store(), decision, result);
             responding = false;
         }
     }
 
+    /** Copies are deleted only once this member has caught up and, if it is a seed, votes. */
     private void settleOldData() {
-        SortedMap<String, OldDataDecision> kept = steps.settleOldData(membership::isRemoved);
-        kept.forEach((place, decision) -> notices.report(Sentences.keptData(place, decision)));
-        keepsOldData = !kept.isEmpty();
+        keepsOldData = false; // until the task has ended
+        boolean isStuck = isSettled();
+        member.runMaintenance(
+                () -> keepsOldData = copies.settle(voting.isDone() ? membership::isRemoved : null, isStuck));
+    }
+
+    private boolean isSettled() {
+        return leaderlessTicks >= ELECTIONS_UNTIL_SETTLED * TICKS_PER_ELECTION;
     }
 
     private void lookForCluster(Survey survey) {
@@ -235,8 +247,8 @@ public final class MemberAutopilot {
         if (leaderlessTicks == 0 || self.isWaiting()) {
             return;
         }
-        boolean settled = leaderlessTicks >= ELECTIONS_UNTIL_SETTLED * TICKS_PER_ELECTION;
-        switch (new JoinDecision(state().instance(), self.seeds(), survey).withoutLeader(settled)) {
+
+        switch (new JoinDecision(state().instance(), self.seeds(), survey).withoutLeader(isSettled())) {
             case LEAVE_AS_REMOVED -> faults.fail(new MemberRemovedException());
             case LEAVE_FOR_RECOVERY ->
                 faults.fail(new MemberRemovedException()

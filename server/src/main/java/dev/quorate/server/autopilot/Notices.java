@@ -64,7 +64,9 @@ final class Notices implements ProblemList.Journal {
 
     /** Reports a wait for the seeds, with their answers and the remedy that fits them. */
     void waitFor(String goal, Report own, Survey survey) {
-        waitFor(goal + ": " + Sentences.describe(survey), Sentences.remedy(WaitDecision.of(own, self.seeds(), survey)));
+        waitFor(
+                goal + ": " + Sentences.describe(survey),
+                Sentences.remedy(WaitDecision.of(own, self.seeds(), survey), WaitDecision.advisesCheck(own, survey)));
     }
 
     /** @param remedy empty if the wait may end by itself */

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
+import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Action;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Refusal;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Result;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
-import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.Position;
@@ -24,54 +23,68 @@ import org.jspecify.annotations.Nullable;
 /** A recovery that listens to the other instances before it acts. Confined to the starting thread. */
 final class PendingRecovery {
     private final Trigger trigger;
-    private final SurvivorLog log;
+    private final @Nullable SurvivorLog log;
+    private final @Nullable IntactCopy copy; // stands in for the log
+    private final Position end;
     private final boolean exports;
+    private final Autopilot.Parts parts;
     private final LocalInstance self;
-    private final Steps steps;
-    private final SeedCalls calls;
-    private final RecoverRequests requests;
     private final SortedMap<String, Report> others = new TreeMap<>(); // an instance counts even if it falls silent
 
     private PendingRecovery(
-            Trigger trigger,
-            SurvivorLog log,
-            LocalInstance self,
-            Steps steps,
-            SeedCalls calls,
-            RecoverRequests requests) {
+            Trigger trigger, Autopilot.Parts parts, @Nullable SurvivorLog log, @Nullable IntactCopy copy) {
         this.trigger = trigger;
+        this.parts = parts;
         this.log = log;
-        this.self = self;
-        this.steps = steps;
-        this.calls = calls;
-        this.requests = requests;
-        exports = RecoveryDecision.cannotVote(self.isSeed(), log);
+        this.copy = copy;
+        self = parts.self();
+        end = log == null ? Objects.requireNonNull(parts.copies().endLaterThan(Position.START)) : endOf(log);
+        exports = log == null || RecoveryDecision.cannotVote(self.isSeed(), log);
     }
 
     /**
-     * Reads the log. Returns null after refusing a request of {@code quoratectl recover} for which it does not suffice.
+     * Checks the data, and reads the log. Returns null after refusing a request of {@code quoratectl recover} for which
+     * the data does not suffice.
      *
      * @throws AutopilotException if it does not suffice for {@code force-new-cluster}; nothing was written then
      */
-    static @Nullable PendingRecovery begin(
-            Trigger trigger, LocalInstance self, Steps steps, SeedCalls calls, InstanceStore store, boolean hasFormat) {
-        Instance own = self.stored();
-        Repair repair = own == null ? Repair.NONE : own.repair();
-        boolean reads = trigger == Trigger.FLAG ? self.isSeed() : repair.equals(Repair.NONE);
+    static @Nullable PendingRecovery begin(Trigger trigger, Autopilot.Parts parts, boolean hasFormat) {
+        LocalInstance self = parts.self();
+        InstanceStore store = parts.ports().store();
+        Repair repair = self.stored() == null ? Repair.NONE : self.now().repair();
+        if (trigger != Trigger.FLAG) {
+            store.requests().respond(requestOf(trigger), State.ACCEPTED, "checking the data");
+            parts.copies().check();
+        }
+        boolean reads = trigger == Trigger.FLAG
+                ? self.isSeed()
+                : repair.equals(Repair.NONE) || parts.copies().isOwnDataIntact();
         SurvivorLog log = reads ? store.readLog() : null;
-        Refusal refusal = RecoveryDecision.ofOwnData(trigger, self.isSeed(), repair, log, hasFormat)
+        IntactCopy copy = parts.copies()
+                .laterThan(log == null ? Position.START : endOf(log))
+                .filter(later -> trigger != Trigger.FLAG && later.place() != null)
+                .orElse(null);
+        Refusal refusal = RecoveryDecision.ofOwnData(trigger, self.isSeed(), repair, log, copy != null, hasFormat)
                 .orElse(null);
         if (refusal != null) {
             String reason = Sentences.ownDataRefusal(refusal.reason(), repair);
             if (trigger == Trigger.FLAG) {
                 throw new AutopilotException(SurvivorLog.REFUSED + reason);
             }
-            store.requests().respond(requestOf(trigger), State.REFUSED, reason);
+            store.requests()
+                    .respond(
+                            requestOf(trigger),
+                            State.REFUSED,
+                            Sentences.copies(store.readAside().keySet()) + reason);
             return null;
         } else if (trigger != Trigger.FLAG) {
-            store.requests().respond(requestOf(trigger), State.ACCEPTED, "listening for the other instances");
+            store.requests().respond(requestOf(trigger), State.ACCEPTED, Sentences.listening(copy));
         }
-        return new PendingRecovery(trigger, Objects.requireNonNull(log), self, steps, calls, store.requests());
+        return new PendingRecovery(trigger, parts, copy == null ? log : null, copy);
+    }
+
+    private static Position endOf(SurvivorLog log) {
+        return Position.of(log, log.lastIndex());
     }
 
     static Trigger triggerOf(Request request) {
@@ -83,21 +96,24 @@ final class PendingRecovery {
     }
 
     /** Tells {@code quoratectl recover} what each instance has, and then the refusal or the plan. */
-    static void respond(RecoverRequests requests, RecoveryDecision decision, Result result) {
+    static void respond(InstanceStore store, RecoveryDecision decision, Result result) {
         State state = switch (result.action()) {
             case REFUSE -> State.REFUSED;
             case DESCRIBE -> State.DONE;
             default -> State.ACCEPTED;
         };
-        requests.respond(requestOf(decision.trigger()), state, Sentences.comparison(decision, result.refusal()));
+        String text = Sentences.copies(store.readAside().keySet()) + Sentences.comparison(decision, result.refusal());
+        store.requests().respond(requestOf(decision.trigger()), state, text);
     }
 
+    /** Returns null if a copy stands in for the log. */
+    @Nullable
     SurvivorLog log() {
         return log;
     }
 
     List<String> unlistedUrls() {
-        return RecoveryDecision.unlistedUrls(log, self.seeds());
+        return log == null ? List.of() : RecoveryDecision.unlistedUrls(log, self.seeds());
     }
 
     /** Returns whether this instance may become the only voter. Thread-safe. */
@@ -107,30 +123,30 @@ final class PendingRecovery {
 
     /** Acts or refuses, and returns true; or returns false if it needs another round. */
     boolean decide(Survey survey, boolean hasListened) {
-        others.putAll(calls.reports(survey));
+        Steps steps = parts.steps();
+        others.putAll(parts.calls().reports(survey));
         if (trigger == Trigger.FLAG) {
             others.keySet().retainAll(self.seeds().members().keySet());
         }
-        RecoveryDecision decision =
-                new RecoveryDecision(trigger, self.now(), Position.of(log, log.lastIndex()), exports, others, survey);
-        Result result = decision.beforeRaft(log, self.seeds().members().size(), hasListened);
+        RecoveryDecision decision = new RecoveryDecision(trigger, self.now(), end, exports, others, survey);
+        Result result = decision.beforeRaft(log, self.seeds().members().size(), self.hasMoved(), hasListened);
         Refusal refusal = result.refusal();
         if (result.action() == Action.LISTEN) {
             return false;
         } else if (trigger != Trigger.FLAG) {
-            if (self.isForcing()) {
+            if (self.isForcing() && trigger == Trigger.RECOVER) {
                 steps.dropForce("quoratectl recover has decided in its place");
             }
-            respond(requests, decision, result);
+            respond(parts.ports().store(), decision, result);
         } else if (refusal != null && result.action() == Action.STOP) {
             throw new AutopilotException(SurvivorLog.REFUSED + Sentences.refusal(refusal, decision));
         } else if (refusal != null) {
             steps.dropForce(Sentences.refusal(refusal, decision));
         }
         if (result.action() == Action.FORCE) {
-            steps.force(log, trigger != Trigger.FLAG, survey);
+            steps.force(Objects.requireNonNull(log), trigger != Trigger.FLAG, survey);
         } else if (result.action() == Action.EXPORT) {
-            steps.beginExport();
+            steps.beginExport(copy);
         }
         return true;
     }

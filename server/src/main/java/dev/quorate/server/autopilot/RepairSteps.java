@@ -70,6 +70,7 @@ final class RepairSteps {
     private final InstanceStore store;
     private final @Nullable SnapshotFormat format;
     private long loggedNanos;
+    private volatile boolean recovered;
 
     RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, @Nullable SnapshotFormat format) {
         this.self = self;
@@ -121,10 +122,18 @@ final class RepairSteps {
                     whole.termOf(whole.lastIndex()),
                     whole.log().state());
         }));
-        respond(
-                State.DONE,
-                "Recovered, as cluster " + Long.toHexString(self.now().clusterId())
-                        + ". The other instances join by themselves; start those that are stopped.");
+        respond(State.WORKING, "starting the member");
+        recovered = true;
+    }
+
+    /** Completes the response to a recovery. Thread-safe. */
+    void announceReady() {
+        if (recovered) {
+            respond(
+                    State.DONE,
+                    "Recovered, as cluster " + Long.toHexString(self.now().clusterId())
+                            + ". The other instances join by themselves; start those that are stopped.");
+        }
     }
 
     private void export() {

@@ -9,6 +9,7 @@ import dev.quorate.membership.AutopilotDecision;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
+import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Reason;
@@ -24,6 +25,8 @@ import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.Position;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -47,6 +50,8 @@ final class Sentences {
             "run \"quoratectl recover\" on an instance that has data, see docs/operators/disaster-recovery.md";
     private static final String START_SEEDS = "Start the seeds that do not answer; a StatefulSet needs"
             + " podManagementPolicy: Parallel, and its Service publishNotReadyAddresses: true";
+    private static final String CHECK_AGAIN =
+            "If the disk fault has passed, first restart each instance with corrupt data, which then checks it again";
     private static final String ELSEWHERE = ". Recover another instance, or use --initial-snapshot";
     private static final String KNOWN_DATA = "a new cluster would not have the known data";
 
@@ -54,9 +59,23 @@ final class Sentences {
 
     // ---------------------------------------------------------------- the directory
 
-    static String damagedRecord(MemberConfig config) {
+    /** @param place the copy with that record; null for the data in place */
+    static String damagedRecord(MemberConfig config, @Nullable String place) {
+        if (place != null) {
+            return "the file \"autopilot\" in " + place + " is damaged: move that directory to a safe place";
+        }
         return "the file \"autopilot\" in data dir " + config.storage().dataDir()
-                + " is damaged: move the data dir away if the cluster has a leader, and this instance joins again";
+                + " is damaged: move the data dir away if the cluster has a leader, and this instance joins again."
+                + " Otherwise move only that file away, and this instance starts as the member that its log names";
+    }
+
+    static String moved(LocalInstance self) {
+        return otherUrls(self.now().self(), self)
+                + (self.isSeed()
+                        ? ". If a majority of the seeds has new addresses, that command finds no quorum. Then stop all"
+                                + " instances, run \"quoratectl recover\" on each seed to see its log, repeat it with"
+                                + " --yes on the seed with the latest log, and start that seed first"
+                        : "");
     }
 
     static String otherName(Member owner, LocalInstance self) {
@@ -75,7 +94,17 @@ final class Sentences {
 
     static String corruption(Throwable cause) {
         return "the data of this member is corrupt, so it joins as a new member and keeps that data: check the disk."
-                + " Cause: " + FailureText.of(cause).replace(". " + WalDamagedException.REMEDY, "");
+                + " Cause: " + damage(cause);
+    }
+
+    static String corruptionInPlace(AutopilotException notMovable, Throwable cause) {
+        return "the data of this member is corrupt, and the member cannot replace itself. Nothing was changed: "
+                + notMovable.getMessage() + ". Cause: " + damage(cause);
+    }
+
+    /** Returns the text of a failure without the remedy that applies only without the autopilot. */
+    static String damage(Throwable cause) {
+        return FailureText.of(cause).replace(". " + WalDamagedException.REMEDY, "");
     }
 
     static String secondCorruption(String earlierCopy, Throwable cause) {
@@ -92,6 +121,11 @@ final class Sentences {
         String stops = ". Until then, a second corruption stops this member";
         return switch (decision) {
             case DELETE -> throw new IllegalArgumentException(place + " is not kept");
+            case KEEP_UNTIL_CAUGHT_UP ->
+                kept(
+                        place,
+                        "this member has not caught up, and it may be the last copy",
+                        "do not delete it, and start the seeds. If they are lost for good, run \"quoratectl recover\" here");
             case KEEP_CORRUPT -> kept(place, "it is corrupt", "check the disk, and then delete that directory" + stops);
             case KEEP_CORRUPT_WITH_WRITES ->
                 kept(
@@ -105,6 +139,30 @@ final class Sentences {
                         "to read it, copy it to NEW/member and start \"quorated --data-dir=NEW --force-new-cluster\""
                                 + " with other ports and without the autopilot. Delete it when it is no longer needed");
         };
+    }
+
+    static Problem unsettledData(String place, AutopilotException failure) {
+        return kept(
+                place,
+                "it cannot be moved or deleted: " + failure.getMessage(),
+                "remove that cause, and the autopilot tries again");
+    }
+
+    /** Returns an empty text if there are no copies. */
+    static String spaceOfCopies(SortedMap<String, OldDataDecision> copies) {
+        return copies.entrySet().stream()
+                .map(
+                        copy -> copy.getKey() + " holds old data of this member, which "
+                                + (copy.getValue() == OldDataDecision.KEEP_UNTIL_CAUGHT_UP
+                                        ? "may be deleted while the cluster has a leader, unless the cluster was restored from a backup since"
+                                        : "may have writes that the cluster lacks: move it to another volume, but do not delete it"))
+                .collect(Collectors.joining("; "));
+    }
+
+    static String untilThen(Optional<IntactCopy> copy) {
+        return copy.map(IntactCopy::place)
+                .map(place -> ", and keeps its old data in " + place)
+                .orElse("");
     }
 
     private static Problem kept(String place, String reason, String remedy) {
@@ -140,7 +198,9 @@ final class Sentences {
             return (instance.stage() == Stage.EMPTY ? "is empty, but " : "leads, but ")
                     + answer.obstacle().text();
         } else if (instance.isMarkedCorrupt()) {
-            return "has corrupt data, and waits to join again";
+            return answer.latestEnd() == null
+                    ? "has corrupt data, and waits to join again"
+                    : "has failed a checksum, but its data is intact now";
         }
         return switch (instance.stage()) {
             case EMPTY -> "is empty";
@@ -152,7 +212,8 @@ final class Sentences {
                                 .filter(member -> !member.learner())
                                 .map(Member::name)
                                 .sorted()
-                                .toList();
+                                .toList()
+                        + (answer.status().copyEnd() == null ? "" : ", and has later data that it has set aside");
         };
     }
 
@@ -185,7 +246,12 @@ final class Sentences {
                         + Long.toHexString(other.clusterId()) + "), and each may have writes that the other lacks");
     }
 
-    static String remedy(WaitDecision decision) {
+    static String remedy(WaitDecision decision, boolean advisesCheck) {
+        String remedy = remedy(decision);
+        return advisesCheck ? CHECK_AGAIN + (remedy.isEmpty() ? "" : ". " + remedy) : remedy;
+    }
+
+    private static String remedy(WaitDecision decision) {
         return switch (decision) {
             case NO_ADVICE -> "";
             case SPLIT_BRAIN -> "This is a split brain: " + ProblemCode.AUTOPILOT_SPLIT_BRAIN.remedy();
@@ -243,6 +309,17 @@ final class Sentences {
 
     // ---------------------------------------------------------------- recovery
 
+    /** Returns a whole line for each copy that was set aside. */
+    static String copies(Collection<String> places) {
+        return places.stream()
+                .map(place -> "Old data was set aside in " + place + "\n")
+                .collect(Collectors.joining());
+    }
+
+    static String listening(@Nullable IntactCopy copy) {
+        return (copy == null ? "" : "using the data in " + copy.place() + "\n") + "listening for the other instances";
+    }
+
     /** Returns a line for each instance, and a last line with the refusal or, without one, the plan. */
     static String comparison(RecoveryDecision decision, @Nullable Refusal refusal) {
         SortedMap<String, String> lines = withoutAnswers(decision.survey());
@@ -253,9 +330,9 @@ final class Sentences {
 
     private static String describeLog(Report report, Instance own) {
         Instance other = report.instance();
-        Position theirs = other.history().end();
-        if (theirs == null || other.isMarkedCorrupt()) {
-            return describe(report);
+        Position theirs = report.latestEnd();
+        if (theirs == null) {
+            return describe(report) + (other.isMarkedCorrupt() ? "; a restart checks that data again" : "");
         }
         return "has " + describe(theirs) + (other.clusterId() == own.clusterId() ? "" : " in another cluster");
     }
@@ -296,7 +373,7 @@ final class Sentences {
     static String ownDataRefusal(Reason reason, Repair repair) {
         return switch (reason) {
             case NO_SNAPSHOT_FORMAT -> "a recovery needs snapshots: add quorate-storage-bbolt to the class path";
-            case NO_DATA -> "this instance has no data, or has not received the whole log of its cluster" + ELSEWHERE;
+            case NO_DATA -> "this instance has no data of its present cluster" + ELSEWHERE;
             case CORRUPT -> "the data of this instance is corrupt" + ELSEWHERE;
             case ALREADY_EXPORTED ->
                 "this instance " + repair.file().describe() + " already: use it with --initial-snapshot";

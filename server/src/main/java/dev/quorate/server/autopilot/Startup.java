@@ -7,6 +7,7 @@ import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
+import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.decision.JoinDecision;
 import dev.quorate.server.autopilot.decision.JoinDecision.Action;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
@@ -52,7 +53,9 @@ final class Startup implements AutoCloseable {
 
     private static final KnownData NO_FILES = new KnownData(List.of(), Optional.empty(), false, List.of());
 
+    private final Autopilot.Parts parts;
     private final LocalInstance self;
+    private final Copies copies;
     private final Steps steps;
     private final SeedCalls calls;
     private final Notices notices;
@@ -68,20 +71,16 @@ final class Startup implements AutoCloseable {
     private volatile @Nullable PendingRecovery recovery;
     private volatile @Nullable Position logEnd; // null until a recovery makes it matter
 
-    Startup(
-            LocalInstance self,
-            Steps steps,
-            SeedCalls calls,
-            Notices notices,
-            Autopilot.Ports ports,
-            Autopilot.SnapshotFiles files) {
-        this.self = self;
-        this.steps = steps;
-        this.calls = calls;
-        this.notices = notices;
-        this.ports = ports;
+    Startup(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
+        this.parts = parts;
+        self = parts.self();
+        steps = parts.steps();
+        copies = parts.copies();
+        calls = parts.calls();
+        notices = parts.notices();
+        ports = parts.ports();
         this.files = files;
-        repair = new RepairSteps(self, steps, ports, files.format());
+        this.repair = repair;
         calls.reportWith(this::state);
     }
 
@@ -97,14 +96,17 @@ final class Startup implements AutoCloseable {
         repair.run();
         memory = JoinDecision.Memory.NONE;
         logEnd = null;
-        if (ports.store().requests().pending().equals(Optional.of(Request.RECOVER))) {
-            beginRecovery(Trigger.RECOVER);
+        Optional<Request> request = ports.store().requests().pending();
+        if (request.isPresent()) {
+            beginRecovery(PendingRecovery.triggerOf(request.get()));
+        } else {
+            copies.check();
         }
         if (recovery == null && self.isForcing()) {
             beginRecovery(Trigger.FLAG);
         }
         readFiles(false);
-        if (self.stored() == null || isWaiting()) {
+        if (recovery != null || self.stored() == null || (isWaiting() && !self.hasMoved())) {
             return listen();
         }
         return ask(
@@ -162,7 +164,11 @@ final class Startup implements AutoCloseable {
         close();
         return after(0, () -> {
             repair.run();
-            return self.isWaiting() ? begin() : null; // an instance that has exported its data looks for a new cluster
+            if (self.isWaiting()) {
+                return begin(); // an instance that has exported its data looks for a new cluster
+            }
+            copies.check(); // the data may have been set aside or recovered
+            return null;
         });
     }
 
@@ -189,15 +195,27 @@ final class Startup implements AutoCloseable {
         PendingRecovery pending = recovery;
         if (pending == null) {
             decideJoin(survey);
-        } else if (pending.decide(survey, hasListened())) {
+            return;
+        }
+        long clusterId = self.now().clusterId();
+        if (pending.decide(survey, hasListened())) {
             recovery = null;
-            if (self.now().clusterId() == pending.log().clusterId() && !repair.isDue()) {
-                leaveIfTold(survey);
+            if (self.now().clusterId() != clusterId || repair.isDue()) {
+                return; // it has acted
+            }
+            leaveIfTold(survey);
+            if (self.isForcing()) {
+                beginRecovery(Trigger.FLAG);
             }
         }
     }
 
     private void decideJoin(Survey survey) {
+        if (copies.isOwnDataIntact()
+                && IdentityDecision.takesIdBack(self.now(), self.seeds(), survey, calls.callers(CALLER_ELECTIONS))) {
+            steps.takeIdBack();
+            return;
+        }
         JoinDecision decision = observe(survey);
         BootstrapDecision bootstrap = bootstrap(survey);
         JoinDecision.Result result = decision.next(memory, bootstrap, hasListened(), toldFounderEmpty);
@@ -223,8 +241,11 @@ final class Startup implements AutoCloseable {
     }
 
     private void leaveIfTold(Survey survey) {
-        if (observe(survey).departure() != Action.WAIT) {
+        if (self.hasMoved() && IdentityDecision.afterAsking(self.now(), survey) == IdentityDecision.STOP) {
+            throw new AutopilotException(Sentences.moved(self));
+        } else if (self.hasMoved() || observe(survey).departure() != Action.WAIT) {
             steps.leave();
+            copies.check();
         }
     }
 
@@ -247,13 +268,14 @@ final class Startup implements AutoCloseable {
     }
 
     private void beginRecovery(Trigger trigger) {
-        PendingRecovery pending =
-                PendingRecovery.begin(trigger, self, steps, calls, ports.store(), files.format() != null);
+        PendingRecovery pending = PendingRecovery.begin(trigger, parts, files.format() != null);
         if (pending != null) {
             SurvivorLog log = pending.log();
-            logEnd = Position.of(log, log.lastIndex());
-            if (self.stored() == null || self.now().stage() == Stage.MEMBER) {
+            if (log != null && (self.stored() == null || self.now().stage() == Stage.MEMBER)) {
                 steps.adopt(log.memberId(), log.clusterId(), log.rows().member(log.memberId()));
+            }
+            if (log != null && !self.now().isMarkedCorrupt()) {
+                logEnd = Position.of(log, log.lastIndex());
             }
             listenMillis = calls.millis();
             recovery = pending;
@@ -265,6 +287,7 @@ final class Startup implements AutoCloseable {
     }
 
     private void reportWait(Survey survey) {
+        copies.settle(null, hasListened());
         boolean allEmpty = survey.areAllEmpty(self.now());
         BootstrapDecision bootstrap = bootstrap(survey);
         if (allEmpty && bootstrap.needsOperator()) {
@@ -287,7 +310,13 @@ final class Startup implements AutoCloseable {
         Instance own = self.now();
         return new Report(
                 own.with(own.history().endingAt(logEnd)),
-                new Report.Status(false, true, pending != null && pending.mayForce()));
+                new Report.Status(
+                        false,
+                        true,
+                        pending != null && pending.mayForce(),
+                        true,
+                        0,
+                        copies.endLaterThan(Objects.requireNonNullElse(logEnd, Position.START))));
     }
 
     private synchronized CompletionStage<Bytes> answer(Bytes request) {

@@ -8,6 +8,7 @@ import dev.quorate.membership.MemberIds;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
+import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
@@ -25,11 +26,9 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +41,7 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>Giving up an id writes only the record. The data stays in place.
  *   <li>{@link #join} and {@link #enterFounding} move the old data aside by one rename, together with its record.
+ *   <li>{@link #beginExport} may swap a copy with the data in place, and keeps both.
  *   <li>{@link #force} replaces the WAL by one that has all entries which the store has not made durable.
  *   <li>{@link #restartLog} replaces the WAL only after {@link RepairSteps} has made all of it durable in the store.
  *   <li>{@link #settleOldData} deletes a copy only if {@link OldDataDecision} proves that the cluster has its writes.
@@ -69,7 +69,7 @@ final class Steps {
     /** Reads the record, or stores a random id in an empty directory. */
     void open() {
         Bytes record = store.read();
-        Instance stored = record == null ? null : decode(record);
+        Instance stored = record == null ? null : decode(null, record);
         boolean flag = config.cluster().forceNew();
         boolean usable = store.holdsData() && (stored == null || stored.repair().equals(Repair.NONE));
         if (usable) { // a record that knows of no data is outdated: the member has since run without the autopilot
@@ -78,12 +78,15 @@ final class Steps {
         } else if (stored != null) {
             self.setStored(stored);
         } else {
-            List<Instance> copies =
-                    store.readAside().values().stream().map(this::decode).toList();
-            drawId(IdentityDecision.withoutRecord(copies), Repair.NONE);
+            List<Instance> copies = store.readAside().entrySet().stream()
+                    .map(copy -> decode(copy.getKey(), copy.getValue()))
+                    .toList();
+            History history = IdentityDecision.withoutRecord(copies);
+            drawId(history, history.clusterId() == 0 ? IdentityDecision.exportAmong(copies) : Repair.NONE);
         }
-        if (self.stored() != null && !IdentityDecision.areSame(self.now().self().peerUrls(), self.peerUrls())) {
-            move(self.now());
+        if (self.hasMoved() && !move(self.now())) {
+            self.setForcing(false); // only quoratectl recover may continue a cluster at new addresses
+            return;
         }
         if (config.cluster().autopilot().initialSnapshot().isPresent() && usable) {
             LOG.info("initial-snapshot has no effect, since this instance has data");
@@ -98,10 +101,10 @@ final class Steps {
         }
     }
 
-    private Instance decode(Bytes record) {
+    private Instance decode(@Nullable String place, Bytes record) {
         Instance stored = Instance.tryDecode(record);
         if (stored == null) {
-            throw new AutopilotException(Sentences.damagedRecord(config));
+            throw new AutopilotException(Sentences.damagedRecord(config, place));
         }
         checkName(stored.self());
         return stored;
@@ -113,8 +116,8 @@ final class Steps {
         }
     }
 
-    /** Follows a change of the peer URLs, or refuses it. */
-    private void move(Instance old) {
+    /** Follows a change of the peer URLs. Returns false if it must not; the startup then asks the seeds, and exits. */
+    private boolean move(Instance old) {
         SurvivorLog log = old.stage() == Stage.MEMBER ? store.readLog() : null;
         Map<Long, List<String>> logged = log == null ? Map.of() : log.peerUrls();
         List<String> inLog = logged.getOrDefault(old.id(), List.of());
@@ -130,8 +133,11 @@ final class Steps {
                     leave();
                 }
             }
-            case STOP -> throw new AutopilotException(Sentences.otherUrls(old.self(), self));
+            case STOP -> {
+                return false;
+            }
         }
+        return true;
     }
 
     /**
@@ -223,24 +229,18 @@ final class Steps {
         if (logEnd != null && own.stage() == Stage.REJOINING) {
             self.write(own.with(own.history().endingAt(logEnd))); // OldDataDecision compares this end with the fork
         }
-        store.setAside(own.id(), false);
+        store.setAside(own.id(), own.isMarkedCorrupt() || own.clusterId() == 0); // retains what is never deleted
         actions.report(Actions.Kind.SET_ASIDE, config.name(), "this member was removed, and joins again");
     }
 
-    /** Deletes each copy whose writes the cluster has, and returns the others. Called after the catch-up. */
-    SortedMap<String, OldDataDecision> settleOldData(LongPredicate isRemoved) {
-        SortedMap<String, OldDataDecision> kept = new TreeMap<>();
-        store.readAside().forEach((place, record) -> {
-            OldDataDecision decision =
-                    OldDataDecision.of(Instance.tryDecode(record), self.now().history(), isRemoved);
-            if (decision == OldDataDecision.DELETE) {
-                store.deleteAside(place);
-                actions.report(Actions.Kind.DELETE_OLD_DATA, config.name(), "the new member has caught up");
-            } else {
-                kept.put(place, decision);
-            }
-        });
-        return kept;
+    /** Deletes or retains a copy that was set aside. Returns its place afterwards; empty if it is deleted. */
+    Optional<String> settleOldData(String place, OldDataDecision decision) {
+        if (decision != OldDataDecision.DELETE) {
+            return Optional.of(decision == OldDataDecision.KEEP_UNTIL_CAUGHT_UP ? place : store.retain(place));
+        }
+        store.deleteAside(place);
+        actions.report(Actions.Kind.DELETE_OLD_DATA, config.name(), "the new member has caught up");
+        return Optional.empty();
     }
 
     // ---------------------------------------------------------------- giving up the id
@@ -249,7 +249,12 @@ final class Steps {
     void leave() {
         synchronized (self) {
             Repair repair = self.now().repair();
-            giveUpId(repair.step() == Step.CORRUPT || repair.step() == Step.EXPORTED ? repair : Repair.NONE);
+            giveUpId(
+                    switch (repair.step()) {
+                        case CORRUPT -> Repair.of(Step.CORRUPT);
+                        case EXPORTED -> repair;
+                        default -> Repair.NONE;
+                    });
         }
     }
 
@@ -268,13 +273,29 @@ final class Steps {
                             ? new AutopilotException(Sentences.corruptRestore(cause))
                             : cause;
                 case STOP -> new AutopilotException(Sentences.secondCorruption(earlier.orElseThrow(), cause));
-                case GIVE_UP -> {
-                    self.setForcing(false);
-                    giveUpId(Repair.of(Step.CORRUPT));
-                    yield new RestartException(Sentences.corruption(cause));
-                }
+                case GIVE_UP -> markCorrupt(own, cause);
             };
         }
+    }
+
+    private Throwable markCorrupt(Instance own, Throwable cause) {
+        try {
+            store.checkMovable();
+        } catch (AutopilotException e) {
+            return new AutopilotException(Sentences.corruptionInPlace(e, cause));
+        }
+        self.setForcing(false);
+        giveUpId(new Repair(Step.CORRUPT, null, own.stage() == Stage.MEMBER ? own : null));
+        return new RestartException(Sentences.corruption(cause));
+    }
+
+    /** Removes the mark of corruption, and makes the instance the member that it was before. */
+    void takeIdBack() {
+        Instance former = Objects.requireNonNull(self.now().repair().former());
+        self.write(former.with(self.now().history().leftBy(0)));
+        LOG.atWarn()
+                .addKeyValue("local-member-id", Long.toHexString(former.id()))
+                .log("this member takes its id back, since its data is intact and its cluster has no leader");
     }
 
     private Optional<String> corruptCopy() {
@@ -316,7 +337,7 @@ final class Steps {
                 config.cluster().forceNew(),
                 raisesRevision ? Repair.of(Step.BUMP) : Repair.NONE);
         store.backupHistory().forkAt(Position.of(log, log.lastIndex()));
-        store.replaceLog(next.encode(), log, log.wholeAlone());
+        store.replaceLog(next.encode(), log, log.wholeAlone(self.peerUrls()));
         self.setStored(next);
         self.setForcing(false);
         String former = Long.toHexString(log.clusterId());
@@ -353,9 +374,19 @@ final class Steps {
         self.setStored(next);
     }
 
-    /** Gives up the id before an export, since the store is about to get entries that may not be committed. */
-    void beginExport() {
-        giveUpId(Repair.of(Step.EXPORT));
+    /**
+     * Gives up the id before an export, since the store is about to get entries that may not be committed.
+     *
+     * @param copy the data to export; null for the data in place
+     */
+    void beginExport(@Nullable IntactCopy copy) {
+        if (copy == null || copy.place() == null) {
+            giveUpId(Repair.of(Step.EXPORT));
+            return;
+        }
+        Instance next = Instance.withNewId(self.member(nextId()), copy.history(), Repair.of(Step.EXPORT));
+        store.bringBack(copy.place(), next.encode());
+        self.setStored(next);
     }
 
     void endExport(KnownSnapshot file) {

@@ -175,22 +175,22 @@ public final class RunningMember implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new BootException(FailureText.withRemedy(e), e);
         }
-        RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
         Throwable cause;
-        try {
-            DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
-            running.startup.run(waits);
-            return running;
-        } catch (RuntimeException | Error e) {
+        do {
+            RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
             try {
-                cause = running.lifecycle.judged(e);
-            } finally {
-                running.close();
+                DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
+                running.startup.run(waits);
+                return running;
+            } catch (RuntimeException | Error e) {
+                try {
+                    cause = running.lifecycle.judged(e);
+                } finally {
+                    running.close();
+                }
             }
-        }
-        if (cause instanceof RestartException) { // at most once: the next start does not read the corrupt data
-            return launch(config, metrics, discardV2Data, adapters, waits);
-        } else if (cause instanceof StorageException
+        } while (cause instanceof RestartException); // the autopilot has marked the data as corrupt
+        if (cause instanceof StorageException
                 || cause instanceof AutopilotException
                 || cause instanceof SnapshotException
                 || cause instanceof WalDamagedException

@@ -15,6 +15,7 @@ import dev.quorate.schema.MemberRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -130,11 +131,19 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
     /**
      * Returns a new log that begins at the applied entry and commits all later ones: a follower acknowledges a write
      * before it learns that it is committed.
+     *
+     * @param ownUrls the peer URLs that this member has from now on
      */
-    public StoredLog wholeAlone() {
+    public StoredLog wholeAlone(List<String> ownUrls) {
         SnapshotMark start =
                 applied == 0 ? SnapshotMark.NONE : new SnapshotMark(applied, termOf(applied), membersAt(applied));
-        return committed(start, lastIndex(), removeOthersAfter(lastIndex()));
+        List<Entry> forced = new ArrayList<>(removeOthersAfter(lastIndex()));
+        if (!Set.copyOf(ownUrls).equals(Set.copyOf(peerUrls().getOrDefault(memberId, ownUrls)))) {
+            Bytes row = MemberRecords.encode(new Member(memberId, "", ownUrls, List.of(), false));
+            long index = lastIndex() + 1 + forced.size();
+            forced.add(RaftBootstrap.change(term(), index, ConfChange.Type.UPDATE_NODE, memberId, row));
+        }
+        return committed(start, lastIndex(), forced);
     }
 
     private StoredLog committed(SnapshotMark start, long lastKept, List<Entry> forced) {

@@ -2,6 +2,7 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
@@ -49,13 +50,18 @@ public final class RecoverRequest {
     /** Makes the request. Returns true if the instance is stopped, so that no response will come. */
     public boolean submit() {
         boolean running = isRunning();
-        if (!InstanceFolder.hasRecord(data)) {
+        List<Path> copies = copies();
+        if (!InstanceFolder.hasRecord(data) && !copies.isEmpty()) {
+            throw new IllegalArgumentException("data dir " + data + " has only data that was set aside, in " + copies
+                    + ": start the instance, and repeat the command");
+        } else if (!InstanceFolder.hasRecord(data)) {
             throw new IllegalArgumentException("data dir " + data
                     + (Files.exists(DataDir.member(data)) ? " has never run with the autopilot" : " holds no member")
                     + ": correct --data-dir, or " + GUIDE);
         }
         if (!running) {
-            output.accept("The instance is stopped, and has a log up to index " + lastIndex()
+            copies.forEach(copy -> output.accept("Old data was set aside in " + copy));
+            output.accept("The instance is stopped, and has " + describeLog(!copies.isEmpty())
                     + ". Only a running instance can compare that with the other ones.");
         }
         try {
@@ -74,6 +80,14 @@ public final class RecoverRequest {
         return !running;
     }
 
+    private List<Path> copies() {
+        try {
+            return InstanceFolder.copiesIn(data);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read data dir " + data + "; run the command as its owner", e);
+        }
+    }
+
     private boolean isRunning() {
         try {
             DataDir.openReadOnly(data, null).close();
@@ -86,12 +100,14 @@ public final class RecoverRequest {
         }
     }
 
-    private long lastIndex() {
+    private String describeLog(boolean hasCopies) {
         try (DataDir locked = DataDir.openReadOnly(data, null)) {
-            return Wal.read(locked.wal(), Long.MAX_VALUE, 0)
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "data dir " + data + " has no log: recover another instance, or " + GUIDE))
-                    .lastIndex();
+            WalContent log = Wal.read(locked.wal(), Long.MAX_VALUE, 0).orElse(null);
+            if (log == null && !hasCopies) {
+                throw new IllegalArgumentException(
+                        "data dir " + data + " has no log: recover another instance, or " + GUIDE);
+            }
+            return log == null ? "no log" : "a log up to index " + log.lastIndex() + " (term " + log.lastTerm() + ")";
         } catch (WalDamagedException e) {
             throw new IllegalArgumentException("recover another instance, since " + e.getMessage(), e);
         }

@@ -135,7 +135,8 @@ class RaftBootstrapTest {
                 normal(2, 3),
                 normal(3, 4),
                 change(3, 5, ConfChange.Type.ADD_LEARNER_NODE, 5));
-        StoredLog log = survivor(content, 3, member(1), member(2)).wholeAlone();
+        StoredLog log =
+                survivor(content, 3, member(1), member(2)).wholeAlone(member(1).peerUrls());
         assertThat(log.snapshot()).isEqualTo(new SnapshotMark(3, 2, ConfState.of(List.of(1L, 2L), List.of())));
         assertThat(log.state()).isEqualTo(new HardState(3, 2, 7));
         assertThat(log.entries()).startsWith(normal(3, 4));

@@ -25,6 +25,7 @@ final class AutopilotChanges {
     private final AutopilotSimulation world;
     private final List<Pod> pods;
     private String scheme = "http";
+    private String domain = "";
 
     AutopilotChanges(AutopilotSimulation world) {
         this.world = world;
@@ -41,6 +42,9 @@ final class AutopilotChanges {
             restart(last);
             world.awaitUnderLoad("a learner joins anew at another address", world::isWhole);
         }
+        if (world.dice(4) == 0) {
+            changeAllAddresses();
+        }
         if (world.dice(2) == 0) {
             moveToHttps();
         }
@@ -49,7 +53,7 @@ final class AutopilotChanges {
     }
 
     private String urlOf(String name) {
-        return scheme + "://" + name + ":2380";
+        return scheme + "://" + name + domain + ":2380";
     }
 
     private int seedCount() {
@@ -77,11 +81,6 @@ final class AutopilotChanges {
         pod.force = false;
         pod.url = urlOf(pod.name);
         world.network.route(pod);
-    }
-
-    private void pause(int elections) {
-        long end = world.millis() + (long) elections * ELECTION_MILLIS;
-        world.awaitUnderLoad("the time passes", () -> world.millis() > end);
     }
 
     private void awaitReady(Pod pod) {
@@ -128,13 +127,28 @@ final class AutopilotChanges {
     private void loseOnlySeed(int before) {
         Pod first = lastFirst().get(pods.size() - 1);
         world.wipe(first);
-        pause(20);
+        world.pause(20);
         world.rules.require(first.directory.isEmpty(), "no cluster is bootstrapped beside former seeds");
         setSeeds(before);
         for (Pod pod : pods) {
             restart(pod);
         }
         world.awaitUnderLoad("the former list of seeds leads to a whole cluster", world::isWhole);
+    }
+
+    /** The machines stop one after the other, so their logs differ. They return in another network. */
+    private void changeAllAddresses() {
+        for (Pod pod : pods) {
+            world.stop(pod);
+            world.pause(world.dice(2));
+        }
+        domain = ".moved";
+        setSeeds(seedCount());
+        pods.forEach(this::restart);
+        world.pause(3);
+        world.operator.recoverAtNewAddresses();
+        world.repairUntilWhole();
+        world.count(Kind.ALL_ADDRESSES_CHANGED);
     }
 
     private void moveToHttps() {
@@ -146,14 +160,14 @@ final class AutopilotChanges {
             boolean forgets = pods.size() > 1 && (seedCount() > 2 || !pod.seed) && world.dice(3) == 0;
             if (forgets) {
                 restart(pod);
-                pause(1);
+                world.pause(1);
             }
             change(
                     id,
                     cluster -> cluster.memberUpdate(id, urls),
                     () -> memberOf(id).stream().allMatch(row -> row.peerUrls().equals(urls)));
             if (seedCount() == 2) { // the other voter has to learn that the update is committed
-                pause(1);
+                world.pause(1);
             }
             restart(pod);
             if (pod.seed && seedCount() > 2 && world.dice(4) == 0) {

@@ -23,6 +23,7 @@ final class AutopilotFaults {
     private @Nullable Runnable planned;
     private long plannedMillis;
     private long healMillis;
+    private long readableMillis;
     private long restartMillis;
     private boolean founded;
 
@@ -47,6 +48,16 @@ final class AutopilotFaults {
         } else if (!foundsOften && planned == null && world.dice(storesApart) == 0) {
             Pod target = world.dice(2) == 0 ? process.pod : anyPod();
             plan(world.dice(world.dice(2) == 0 ? 30 : ELECTION_MILLIS), () -> strike(target));
+        }
+    }
+
+    /** Called when an instance has set its data aside. The other seeds may be lost before it has caught up. */
+    void aimAtCatchUp(Pod joining) {
+        if (!keepsMajority && !world.isQuiet() && world.dice(3) == 0) {
+            world.after(world.dice(100), () -> {
+                pods.stream().filter(pod -> pod.seed && pod != joining).forEach(world::wipe);
+                world.count(Kind.LOSS_DURING_CATCH_UP);
+            });
         }
     }
 
@@ -78,6 +89,9 @@ final class AutopilotFaults {
         if (world.millis() >= healMillis) {
             world.network.heal();
         }
+        if (world.millis() >= readableMillis) {
+            endReadFaults();
+        }
         for (Pod pod : List.copyOf(pods)) {
             if (world.millis() >= pod.repairMillis) {
                 repair(pod);
@@ -95,6 +109,7 @@ final class AutopilotFaults {
     /** Ends all faults. Lost directories stay lost. */
     void end() {
         world.network.heal();
+        endReadFaults();
         for (Pod pod : List.copyOf(pods)) {
             repair(pod);
             pod.startMillis = 0;
@@ -146,6 +161,8 @@ final class AutopilotFaults {
         } else if (dice == 13 && !keepsMajority && world.dice(2) == 0) {
             pods.stream().filter(any -> any.seed).forEach(world::wipe);
             world.count(Kind.WIPE_OF_ALL_SEEDS);
+        } else if (dice == 14 && !keepsMajority && seeds > 1) {
+            failSharedStorage();
         } else if (!keepsMajority || isDispensable(pod)) {
             loseDirectory(pod);
         }
@@ -222,9 +239,30 @@ final class AutopilotFaults {
         world.count(Kind.WIPE_OF_ALL_BUT_ONE);
     }
 
+    /** Most seeds read wrong bytes for a while. */
+    private void failSharedStorage() {
+        for (Pod pod : pods) {
+            if (pod.seed && pod.directory.data != null && pod.hasSoundDirectory() && world.dice(5) != 0) {
+                corrupt(pod, true);
+            }
+        }
+    }
+
+    void endReadFaults() {
+        for (Pod pod : pods) {
+            pod.directory.passing.forEach(pod.directory.corrupt::remove);
+            pod.directory.passing.clear();
+        }
+    }
+
     /** The process reads the damaged place at once, or ends before. */
-    private void corrupt(Pod pod) {
+    void corrupt(Pod pod, boolean passes) {
         pod.directory.corrupt.add(Objects.requireNonNull(pod.directory.data));
+        if (passes) {
+            pod.directory.passing.add(pod.directory.data);
+            readableMillis = later();
+            world.count(Kind.PASSING_READ_FAULT);
+        }
         InstanceProcess process = pod.process;
         if (process != null && process.node != null && world.dice(2) == 0) {
             process.execute(process::verifyChecksums);
@@ -245,7 +283,7 @@ final class AutopilotFaults {
             return;
         }
         if (dice >= 7 && pod.directory.data != null && (seeds > 1 || !pod.seed)) {
-            corrupt(pod);
+            corrupt(pod, world.dice(2) == 0);
             return;
         }
         InstanceDirectory source = anyPod().directory;

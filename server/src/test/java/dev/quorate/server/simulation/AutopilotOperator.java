@@ -3,17 +3,18 @@ package dev.quorate.server.simulation;
 
 import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
-import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator of a simulated cluster. During the faults, it runs {@code recover} or sets {@code force-new-cluster} on
@@ -27,6 +28,9 @@ final class AutopilotOperator {
     private final boolean takesBackups;
     private final Set<Backup> known = new LinkedHashSet<>(); // also of pods that are gone
     private boolean hasRestored;
+    private boolean hasRechecked;
+    private boolean followsAdvice; // from then on, it gives up no write of an intact copy
+    private @Nullable Pod recovered;
 
     AutopilotOperator(AutopilotSimulation world) {
         this.world = world;
@@ -95,7 +99,17 @@ final class AutopilotOperator {
                 .filter(id -> id != 0)
                 .distinct()
                 .toList();
-        if (clusters.size() > 1) {
+        if (!hasRechecked
+                && pods.stream().anyMatch(pod -> pod.process != null && pod.process.reports("checks it again"))) {
+            hasRechecked = true;
+            pods.stream().filter(pod -> pod.directory.isMarked()).forEach(world::kill);
+        } else if (followsAdvice) {
+            followAdvice();
+        } else if (clusters.size() == 1 && world.dice(3) != 0) {
+            requireLostQuorum();
+            followAdviceFor(world.rules.cluster(clusters.get(0)));
+            followAdvice();
+        } else if (clusters.size() > 1) {
             boolean related = clusters.stream()
                             .map(id -> world.rules.cluster(id).root())
                             .distinct()
@@ -121,6 +135,107 @@ final class AutopilotOperator {
             world.rules.require(world.hasLostMajority(), "a cluster whose majority has survived becomes whole");
             recoverQuorum();
         }
+    }
+
+    private void requireLostQuorum() {
+        if (pods.stream().anyMatch(pod -> pod.seed && pod.directory.clusterId() != 0)) {
+            world.rules.require(world.hasLostMajority(), "a cluster whose majority has survived becomes whole");
+        } else {
+            requireReport("known data");
+        }
+    }
+
+    /** Makes the next repairs keep all writes that the intact copies of a history have. */
+    void followAdviceFor(ClusterHistory cluster) {
+        world.rules.recovery.owe(cluster);
+        followsAdvice = true;
+    }
+
+    /** Called when the cluster is whole, and its writes are checked. */
+    void rest() {
+        hasRestored = false;
+        hasRechecked = false;
+        followsAdvice = false;
+        recovered = null;
+        pods.forEach(pod -> pod.directory.refusedForce = false);
+        world.rules.recovery.forgive();
+    }
+
+    /** Runs {@code recover} on any instance with data, and from then on does only what the output says. */
+    private void followAdvice() {
+        Pod chosen = recovered;
+        if (chosen == null) {
+            recoverAnyInstance();
+        } else if (chosen.directory.export != null) {
+            startFromExport(chosen, chosen.directory.export);
+        } else { // the others report a split brain, since their logs go on after the fork
+            requireReport("split brain");
+            pods.stream()
+                    .filter(pod -> pod.directory.clusterId() != chosen.directory.clusterId())
+                    .forEach(world::wipe);
+        }
+    }
+
+    private void recoverAnyInstance() {
+        List<Pod> untried = new ArrayList<>(
+                pods.stream().filter(pod -> pod.directory.clusterId() != 0).toList());
+        Pod named = null;
+        while (!untried.isEmpty()) {
+            Pod pod = named != null && untried.contains(named) ? named : untried.get(world.dice(untried.size()));
+            untried.remove(pod);
+            InstanceDirectory directory = pod.directory;
+            directory.refusedForce = false;
+            directory.submit(Request.RECOVER);
+            world.awaitUnderLoad("recover gets a response", () -> directory.request == null);
+            if (!directory.refusedForce) {
+                recovered = pod;
+                world.count(Kind.REMEDIES_FOLLOWED);
+                return;
+            }
+            String reason = directory.response.substring(directory.response.lastIndexOf('\n') + 1);
+            named = pods.stream()
+                    .filter(other -> reason.startsWith(other.name + " ") && reason.contains("recover that instance"))
+                    .findFirst()
+                    .orElse(null);
+        }
+        world.rules.require(
+                !world.rules.recovery.owesWrites(),
+                RecoveryRules.PROGRESS,
+                pods.stream().map(pod -> pod.directory.response).toList());
+        followsAdvice = false;
+        discardAll();
+    }
+
+    /** Copies the file to a seed. All other data is moved away, as the output and the log advise. */
+    private void startFromExport(Pod exporter, Backup export) {
+        deleteBackups();
+        pods.stream().filter(pod -> pod != exporter).forEach(world::wipe);
+        List<Pod> seeds = pods.stream().filter(pod -> pod.seed).toList();
+        Pod holder = seeds.get(world.dice(seeds.size()));
+        holder.backups.add(
+                export.copyTo(holder.backupFolder.resolve(InitialSnapshots.backupName(1000L * exporter.number))));
+        known.addAll(holder.backups);
+        for (Pod seed : seeds) {
+            world.kill(seed);
+            seed.restores = true;
+        }
+    }
+
+    /** Follows the error of seeds that have all got new addresses. */
+    void recoverAtNewAddresses() {
+        pods.forEach(world::stop);
+        Pod latest = pods.stream()
+                .filter(pod -> pod.seed)
+                .max(Comparator.comparing(
+                        pod -> Objects.requireNonNull(pod.directory.data).end()))
+                .orElseThrow();
+        followAdviceFor(world.rules.cluster(latest.directory.clusterId()));
+        latest.directory.submit(Request.RECOVER);
+        latest.startMillis = 0;
+        world.awaitUnderLoad(
+                "recover continues a cluster at new addresses", () -> latest.process != null && latest.process.ready);
+        pods.forEach(pod -> pod.startMillis = 0);
+        recovered = latest;
     }
 
     private void requireReport(String... anyOf) {
@@ -188,15 +303,15 @@ final class AutopilotOperator {
 
     /** Forces the seed with the newest log. If that refuses, the cluster would be restored from a backup. */
     private void recoverQuorum() {
-        Pod survivor = pods.stream()
+        Pod latest = pods.stream()
                 .filter(pod -> pod.seed
                         && pod.directory.data != null
                         && pod.directory.export == null
-                        && !pod.directory.isCorrupt(pod.directory.data))
-                .max(Comparator.<Pod>comparingLong(pod -> lastTerm(log(pod)))
-                        .thenComparingLong(pod -> log(pod).lastIndex()))
+                        && !pod.directory.isSuspect(pod.directory.data))
+                .max(Comparator.comparing(
+                        pod -> Objects.requireNonNull(pod.directory.data).end()))
                 .orElse(null);
-        if (survivor == null || survivor.directory.refusedForce) {
+        if (latest == null || latest.directory.refusedForce) {
             discardAll();
             return;
         }
@@ -206,21 +321,11 @@ final class AutopilotOperator {
                 world.kill(pod);
                 pod.startMillis += 14 * ELECTION_MILLIS;
             });
-            world.after(6 * ELECTION_MILLIS, () -> survivor.directory.submit(Request.RECOVER));
+            world.after(6 * ELECTION_MILLIS, () -> latest.directory.submit(Request.RECOVER));
         } else {
-            restart(survivor, false);
-            world.after(2 * ELECTION_MILLIS, () -> restart(survivor, true));
+            restart(latest, false);
+            world.after(2 * ELECTION_MILLIS, () -> restart(latest, true));
         }
         world.count(Kind.QUORUM_RECOVERED);
-    }
-
-    private static SimulatedDisk log(Pod pod) {
-        return Objects.requireNonNull(pod.directory.data).log();
-    }
-
-    private static long lastTerm(SimulatedDisk log) {
-        return log.entries().isEmpty()
-                ? log.mark().term()
-                : log.entries().get(log.entries().size() - 1).term();
     }
 }

@@ -19,6 +19,7 @@ import dev.quorate.raft.spi.MessageType;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.ClusterHistory.Write;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
@@ -151,6 +152,7 @@ final class AutopilotRules implements Rules {
                 return known;
             });
         }
+        cluster(old.clusterId()).forkedMillis = millis.getAsLong();
         require(clusters.put(history.id, history) == null, "each instance can tell a new history from the old one");
         logs.put(next.memberId(), next);
     }
@@ -185,10 +187,19 @@ final class AutopilotRules implements Rules {
                 .findFirst()
                 .orElseThrow(() ->
                         violated("data is set aside only after its cluster has accepted the new learner", process));
-        if (cluster.id != old.clusterId() && !directory.isCorrupt(old)) {
+        if (cluster.id != old.clusterId() && !directory.isSuspect(old)) {
             recovery.changesHistory(process, old, cluster);
         }
         tally.accept(Kind.SET_ASIDE);
+    }
+
+    /** Called when {@code recover} exports a copy in place of a log that has not caught up. */
+    void bringsBack(InstanceProcess process, Instance next, Data copy) {
+        InstanceDirectory directory = process.directory;
+        require(directories.putIfAbsent(next.id(), directory) == null, ONE_DIRECTORY, process);
+        require(directory.request == Request.RECOVER, "only recover brings a copy back", process);
+        directory.foundCorrupt.remove(copy);
+        tally.accept(Kind.COPY_EXPORTED);
     }
 
     void deletesAside(InstanceProcess process, Data old) {
@@ -275,6 +286,9 @@ final class AutopilotRules implements Rules {
     /** Called after each event of a process that runs Raft. */
     void hasStatus(InstanceProcess process, ConsensusStatus status) {
         recovery.hasApplied(status.memberId(), process.appliedIndex);
+        if (status.isLeader()) {
+            cluster(process.clusterId).leaderMillis = millis.getAsLong();
+        }
         Term term = terms.get(process);
         if (status.isLeader() && (term == null || term.number != status.term())) {
             terms.put(process, new Term(status.term(), millis.getAsLong(), new HashMap<>()));
@@ -385,6 +399,7 @@ final class AutopilotRules implements Rules {
             found.put(row.key(), row.createRevision());
         }
         ClusterHistory cluster = serves(process, all.header());
+        recovery.serves(process, found.keySet());
         for (Write write : Stream.concat(
                         cluster.restored.stream(), cluster.confirmed.stream().limit(writes))
                 .toList()) {

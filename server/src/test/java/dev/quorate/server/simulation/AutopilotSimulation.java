@@ -57,7 +57,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     private static final int STEP_MILLIS = 10;
     private static final int REMOVE_AFTER_MILLIS = 6 * ELECTION_MILLIS;
     private static final int PATIENCE_MILLIS = 10 * ELECTION_MILLIS;
-    private static final int REPAIRS_MAX = 12;
+    private static final int REPAIRS_MAX = 16;
     private static final int RECOVERY_MILLIS = 100 * ELECTION_MILLIS;
     private static final int[] SEED_COUNTS = {1, 2, 3, 3, 3, 3, 5, 5};
     private static final Bytes PREFIX = Bytes.utf8("k");
@@ -74,6 +74,12 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         DAMAGE,
         CORRUPTION,
         SECOND_CORRUPTION,
+        PASSING_READ_FAULT,
+        ID_TAKEN_BACK,
+        LOSS_DURING_CATCH_UP,
+        COPY_EXPORTED,
+        REMEDIES_FOLLOWED,
+        ALL_ADDRESSES_CHANGED,
         NAME_TWICE,
         ADDRESS_MOVED,
         WRONG_TOKEN,
@@ -247,6 +253,12 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         pod.startMillis = millis + dice(!quiet && dice(4) == 0 ? 2 * REMOVE_AFTER_MILLIS : ELECTION_MILLIS / 2);
     }
 
+    /** Ends the process of a pod until the operator starts it. */
+    void stop(Pod pod) {
+        kill(pod);
+        pod.startMillis = Long.MAX_VALUE;
+    }
+
     void wipe(Pod pod) {
         kill(pod);
         pod.directory = new InstanceDirectory(pod.name);
@@ -269,7 +281,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             pod.directory
                     .asides
                     .values()
-                    .removeIf(aside -> pod.directory.isCorrupt(aside.data())); // as its message advises
+                    .removeIf(aside -> Instance.decode(aside.record()).isMarkedCorrupt()); // as its message advises
         } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("restores the snapshot")) {
             pods.stream().filter(seed -> seed.seed).forEach(this::wipe); // as its message advises
         } else if (cause instanceof AutopilotException
@@ -278,7 +290,9 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             operator.discardAll(); // it has deleted the backups while the seeds chose one
         } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("member update")) {
             rules.require(
-                    !process.hasWritten && pod.url.startsWith("https"), "a wrong URL is refused before any write", pod);
+                    !process.hasWritten && !pod.url.equals("http://" + pod.name + ":2380"),
+                    "a wrong URL is refused before any write",
+                    pod);
             count(Kind.URL_REFUSED);
         } else if (cause instanceof AutopilotException && !pod.hasSoundDirectory()) {
             count(Kind.DIRECTORY_REFUSED);
@@ -303,6 +317,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         boolean stale = quiet && millis - leaderMillis > 8 * ELECTION_MILLIS;
         rules.require(
                 !stale || !text.contains("has a leader"), "no recovery is refused for a leader that is gone", text);
+        directory.response = text;
         if (request == Request.RECOVER && state == State.REFUSED) {
             count(Kind.RECOVER_REFUSED);
             directory.refusedForce = quiet;
@@ -411,12 +426,12 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         quiet = true;
         planned.clear();
         faults.end();
-        for (int repairs = 0; !becomesWhole(); repairs++) {
-            rules.require(repairs < REPAIRS_MAX, "the remedies lead to a whole cluster");
-            operator.repair();
-        }
+        repairUntilWhole();
         checkAllWrites();
-        if (dice(4) == 0) {
+        if (dice(3) == 0) {
+            new AutopilotDisasters(this).run();
+            checkAllWrites();
+        } else if (dice(4) == 0) {
             joinWithoutCertificate(Objects.requireNonNull(pods.get(0).process));
         } else if (dice(3) == 0) {
             new AutopilotChanges(this).run();
@@ -425,11 +440,24 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         }
     }
 
+    void repairUntilWhole() {
+        for (int repairs = 0; !becomesWhole(); repairs++) {
+            rules.require(repairs < REPAIRS_MAX, "the remedies lead to a whole cluster");
+            operator.repair();
+        }
+    }
+
     private void checkAllWrites() {
         List<InstanceProcess> all =
                 pods.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
         repeat("a write succeeds after the faults", () -> write(all.get(dice(all.size()))));
         all.forEach(process -> repeat("each instance has all writes", () -> read(process)));
+        operator.rest();
+    }
+
+    void pause(int elections) {
+        long end = millis + (long) elections * ELECTION_MILLIS;
+        awaitUnderLoad("the time passes", () -> millis > end);
     }
 
     void awaitUnderLoad(String rule, BooleanSupplier condition) {
@@ -493,7 +521,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         return process.directory.asides.entrySet().stream()
                 .allMatch(aside -> (aside.getValue().data().clusterId() != process.clusterId
                                 || aside.getValue().isExported()
-                                || process.directory.isCorrupt(aside.getValue().data()))
+                                || process.directory.isSuspect(aside.getValue().data()))
                         && process.reports(aside.getKey() + " is kept"));
     }
 

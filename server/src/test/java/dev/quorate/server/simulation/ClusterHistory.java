@@ -33,6 +33,8 @@ final class ClusterHistory {
     final NavigableMap<Long, Map<Long, Member>> configurations = new TreeMap<>(); // by the index of their entry
     long lastFounderIndex; // the log begins with an entry for each founder
     long revision; // the highest of all responses
+    long leaderMillis; // when it last had a leader
+    long forkedMillis; // when a recovery last left it
 
     record Write(Bytes key, long revision, Entry entry) {}
 

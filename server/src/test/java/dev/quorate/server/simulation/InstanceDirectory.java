@@ -3,13 +3,16 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.simulation.SimulatedDisk;
+import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.node.Position;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Data directory of a simulated instance. It survives crashes; a wipe replaces it with a new one. */
@@ -35,7 +38,10 @@ final class InstanceDirectory {
     boolean refusedForce; // after the faults, and also for a request
     boolean requestActed;
     final List<Data> corrupt = new ArrayList<>();
-    final List<Data> foundCorrupt = new ArrayList<>(); // a removed member may never read its data
+    final List<Data> passing = new ArrayList<>(); // corrupt only until the disk fault ends
+    final List<Data> foundCorrupt =
+            new ArrayList<>(); // until it is used again; a removed member may never read its data
+    String response = ""; // to the last request
 
     @Nullable
     Request request; // of quoratectl recover
@@ -50,7 +56,16 @@ final class InstanceDirectory {
     }
 
     /** Store and log. The ids are those in the head of the log. */
-    record Data(long memberId, long clusterId, SimulatedDisk log, SimulatedStorage store, Path snapshots) {}
+    record Data(long memberId, long clusterId, SimulatedDisk log, SimulatedStorage store, Path snapshots) {
+        Position end() {
+            List<Entry> entries = log.entries();
+            return new Position(
+                    entries.isEmpty()
+                            ? log.mark().term()
+                            : entries.get(entries.size() - 1).term(),
+                    log.lastIndex());
+        }
+    }
 
     InstanceDirectory(String owner) {
         this.owner = owner;
@@ -64,12 +79,26 @@ final class InstanceDirectory {
         return written == null ? 0 : written.clusterId();
     }
 
+    boolean isMarked() {
+        return written != null && written.isMarkedCorrupt();
+    }
+
     boolean isEmpty() {
         return (export != null || (data == null && asides.isEmpty())) && clusterId() == 0 && !damaged;
     }
 
     boolean isCorrupt(@Nullable Data some) {
         return corrupt.stream().anyMatch(known -> some != null && known.store() == some.store());
+    }
+
+    /** Returns whether some data is corrupt, or was marked as corrupt during a fault that has passed. */
+    boolean isSuspect(@Nullable Data some) {
+        return isCorrupt(some) || (some != null && foundCorrupt.contains(some));
+    }
+
+    /** Returns the data in place and the copies. */
+    Stream<Data> allData() {
+        return Stream.concat(Stream.ofNullable(data), asides.values().stream().map(Aside::data));
     }
 
     /** Runs {@code quoratectl recover}. */

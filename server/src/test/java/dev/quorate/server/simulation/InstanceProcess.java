@@ -145,9 +145,7 @@ final class InstanceProcess extends SimulatedProcess {
 
     /** Fails as a read of the data does. */
     void verifyChecksums() {
-        if (directory.isCorrupt(directory.data)) {
-            throw new StorageException("cannot read the store", new ChecksumException("wrong checksum", null));
-        }
+        new Store().verify(null);
     }
 
     /** Writes a backup, unless there is one of this second, or a snapshot is being installed. */
@@ -184,6 +182,7 @@ final class InstanceProcess extends SimulatedProcess {
         after(started.published(), () -> {
             ready = true;
             rules.isReady(this);
+            autopilot.announceReady();
         });
     }
 
@@ -411,14 +410,23 @@ final class InstanceProcess extends SimulatedProcess {
             return directory.data != null;
         }
 
+        private @Nullable Data dataAt(@Nullable String place) {
+            return place == null
+                    ? directory.data
+                    : Objects.requireNonNull(directory.asides.get(place)).data();
+        }
+
         @Override
         public void verify(@Nullable String place) {
-            throw new UnsupportedOperationException();
+            if (directory.isCorrupt(dataAt(place))) {
+                throw new StorageException("cannot read the store", new ChecksumException("wrong checksum", null));
+            }
         }
 
         @Override
         public @Nullable Position readEnd(@Nullable String place) {
-            throw new UnsupportedOperationException();
+            Data data = dataAt(place);
+            return data == null ? null : data.end();
         }
 
         @Override
@@ -431,7 +439,27 @@ final class InstanceProcess extends SimulatedProcess {
 
         @Override
         public void bringBack(String place, Bytes record) {
-            throw new UnsupportedOperationException();
+            Instance next = Instance.decode(record);
+            Aside copy = new Aside(record, Objects.requireNonNull(dataAt(place)));
+            change(() -> {
+                rules.bringsBack(InstanceProcess.this, next, copy.data());
+                directory.asides.put(place, copy);
+            });
+            change(() -> {
+                if (directory.data != null) {
+                    directory.asides.put(
+                            Long.toHexString(next.id()),
+                            new Aside(Objects.requireNonNull(directory.record), directory.data));
+                }
+                directory.record = null;
+                directory.data = null;
+            });
+            change(() -> {
+                directory.asides.remove(place);
+                directory.record = record;
+                directory.written = next;
+                directory.data = copy.data();
+            });
         }
 
         @Override
@@ -445,6 +473,7 @@ final class InstanceProcess extends SimulatedProcess {
                 directory.data = null;
                 directory.request = null;
             });
+            world.faults.aimAtCatchUp(pod);
         }
 
         @Override

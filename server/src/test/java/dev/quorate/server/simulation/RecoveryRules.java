@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.state.Instance;
@@ -19,10 +20,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Rules 8 to 10 and 12 of the autopilot (ADR 0041), which must hold whatever the operator does. */
 final class RecoveryRules {
+    static final String PROGRESS = "while an intact copy exists, the remedies lead to a cluster with its writes";
+
     private static final String LAST_COPY = "nothing deletes the last copy of an acknowledged write";
     private static final String KNOWN_DATA = "no cluster is bootstrapped beside known data";
 
@@ -35,6 +39,8 @@ final class RecoveryRules {
     private final Map<InstanceProcess, Long> dataCallMillis = new HashMap<>(); // of the last caller with data
     private final Map<InstanceProcess, List<ExportCall>> exportCalls = new HashMap<>();
     private final Map<Long, Long> applied = new HashMap<>(); // highest index, by member id
+
+    private final List<Bytes> owed = new ArrayList<>(); // keys
 
     private record ExportCall(Backup file, long millis) {}
 
@@ -69,6 +75,10 @@ final class RecoveryRules {
         return seeds.stream().anyMatch(InstanceProcess::isLeader)
                 || (evenWithoutLeader
                         && process.node == null
+                        && Objects.requireNonNull(process.directory.written)
+                                .self()
+                                .peerUrls()
+                                .contains(process.pod.url)
                         && (process.pod.force || process.directory.request == Request.RECOVER)
                         && cluster.parent == null
                         && cluster.configurations.size() == 1
@@ -133,6 +143,7 @@ final class RecoveryRules {
         boolean requested = directory.request == Request.RECOVER && !directory.requestActed;
         rules.require(requested || (process.pod.force && !directory.hadFlag), "a forced recovery acts once", process);
         directory.requestActed = true;
+        directory.foundCorrupt.remove(old);
         requireRecently(noQuorumMillis, process, "a forced recovery never acts against a quorum that it can reach");
         rules.require(process.pod.seed, "only seeds vote", process);
         directory.hadFlag = process.pod.force;
@@ -145,6 +156,9 @@ final class RecoveryRules {
     /** Called before a process changes its record. */
     void stores(InstanceProcess process, Instance next) {
         Instance before = process.directory.written;
+        if (before != null && before.isMarkedCorrupt() && !next.isMarkedCorrupt() && process.directory.data != null) {
+            usesMarkedData(process, next);
+        }
         if (before != null
                 && before.stage() == Stage.MEMBER
                 && next.stage() == Stage.REJOINING
@@ -152,6 +166,20 @@ final class RecoveryRules {
                 && next.self().peerUrls().equals(before.self().peerUrls())
                 && rules.cluster(before.clusterId()).members().containsKey(before.id())) {
             requireRecently(noLeaderMillis, process, "an instance leaves no working quorum for another history");
+        }
+    }
+
+    private void usesMarkedData(InstanceProcess process, Instance next) {
+        process.directory.foundCorrupt.remove(process.directory.data);
+        if (next.stage() == Stage.MEMBER) {
+            ClusterHistory cluster = rules.cluster(next.clusterId());
+            // A recovery that is just now under way meets this instance as it would meet any member that restarts.
+            rules.require(
+                    cluster.forkedMillis <= cluster.leaderMillis
+                            || world.millis() - cluster.forkedMillis < 2 * ELECTION_MILLIS,
+                    "no seed takes its id back beside a recovery",
+                    process);
+            world.count(Kind.ID_TAKEN_BACK);
         }
     }
 
@@ -166,6 +194,41 @@ final class RecoveryRules {
                     write);
         }
         world.count(Kind.JOINED_NEW_HISTORY);
+    }
+
+    // ---------------------------------------------------------------- progress
+
+    /** Notes the acknowledged writes of a history that any intact copy has. The remedies must keep all of them. */
+    void owe(ClusterHistory cluster) {
+        List<Data> intact = world.pods.stream()
+                .flatMap(pod -> pod.directory
+                        .allData()
+                        .filter(data -> !pod.directory.isCorrupt(data) && isPartOf(cluster, pod, data)))
+                .toList();
+        cluster.confirmed.stream()
+                .filter(write -> intact.stream().anyMatch(data -> holds(data, write)))
+                .forEach(write -> owed.add(write.key()));
+    }
+
+    /** An instance that has left for another history keeps its copies of this one only for a person to read. */
+    private static boolean isPartOf(ClusterHistory cluster, Pod pod, Data data) {
+        return pod.directory.clusterId() == cluster.id
+                && cluster.continues(data.clusterId())
+                && pod.directory.asides.values().stream()
+                        .noneMatch(aside -> aside.data().equals(data) && aside.isExported());
+    }
+
+    void forgive() {
+        owed.clear();
+    }
+
+    boolean owesWrites() {
+        return !owed.isEmpty();
+    }
+
+    /** Called with the keys that a read has found. */
+    void serves(InstanceProcess process, Set<Bytes> keys) {
+        rules.require(!world.isWhole() || keys.containsAll(owed), PROGRESS, process, owed.size());
     }
 
     // ---------------------------------------------------------------- rule 10

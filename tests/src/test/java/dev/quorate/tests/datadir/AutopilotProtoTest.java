@@ -59,18 +59,22 @@ class AutopilotProtoTest {
                 has_leader: true leader_id: 5 forcing: true
                 """);
 
-        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, false, 5));
+        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, false, 5, null));
         assertThat(report.instance().history().forks())
                 .containsExactly(new History.Fork(6, 10, new Position(2, 12), 5, 9));
         assertThat(report.instance().repair().file().revision()).isEqualTo(4);
 
         Report rejoining = decode("""
-                instance { self: "SELF" stage: REJOINING cluster_id: 7 members: "[]" former_id: 3 }
-                applying: true
+                instance {
+                  self: "SELF" stage: REJOINING cluster_id: 7 members: "[]" former_id: 3 repair: CORRUPT
+                  former { self: "SELF" stage: MEMBER cluster_id: 7 members: "[]" }
+                }
+                applying: true copy_end { term: 2 index: 4 }
                 """);
 
         assertThat(rejoining.instance().history().formerId()).isEqualTo(3);
         assertThat(rejoining.status().applying()).isTrue();
+        assertThat(rejoining.latestEnd()).isEqualTo(new Position(2, 4));
     }
 
     @Test

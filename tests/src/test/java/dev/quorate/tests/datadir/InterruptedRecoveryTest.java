@@ -70,7 +70,7 @@ class InterruptedRecoveryTest {
         SurvivorLog old = createOldLog();
         Interruptions.Step recover = data -> {
             try (InstanceFolder folder = InstanceFolderTest.open(data)) {
-                folder.replaceLog(record(NEW), old, old.wholeAlone());
+                folder.replaceLog(record(NEW), old, old.wholeAlone(member(1).peerUrls()));
             }
         };
         Set<Long> outcomes = new TreeSet<>();
@@ -103,7 +103,7 @@ class InterruptedRecoveryTest {
         SurvivorLog old = createOldLog();
 
         try (InstanceFolder folder = InstanceFolderTest.open(root)) {
-            folder.replaceLog(record(NEW), old, old.wholeAlone());
+            folder.replaceLog(record(NEW), old, old.wholeAlone(member(1).peerUrls()));
         }
 
         assertThat(link).isSymbolicLink();

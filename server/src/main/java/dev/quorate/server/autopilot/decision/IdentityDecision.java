@@ -4,11 +4,16 @@ package dev.quorate.server.autopilot.decision;
 import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Repair.Step;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.config.InitialCluster;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
@@ -23,7 +28,7 @@ public enum IdentityDecision {
     KEEP,
     /** The instance draws a new id, and asks to join. */
     GIVE_UP,
-    /** The instance exits, and changes nothing. */
+    /** The instance exits, and changes nothing. After a move, {@code quoratectl recover} can still continue it. */
     STOP;
 
     /**
@@ -62,6 +67,50 @@ public enum IdentityDecision {
     }
 
     /**
+     * Decides for an instance that {@link #afterMove} has stopped, once it has asked the seeds. If its cluster has
+     * removed it, or was recovered without it, then its id is of no use at any address.
+     */
+    public static IdentityDecision afterAsking(Instance old, Survey survey) {
+        boolean recovered = survey.instances()
+                .anyMatch(seed -> seed.clusterId() != old.clusterId()
+                        && seed.history().forkFrom(old.history()).isPresent());
+        return recovered || survey.reportsRemoval() ? GIVE_UP : STOP;
+    }
+
+    /**
+     * Returns whether a seed takes its former id back, after a full check has found its marked data intact.
+     *
+     * <p>For Raft, that is a restart. But an operator who took this seed for lost may have recovered another one, and
+     * returning seeds must not form a second quorum beside it. So every other seed has to answer, and has to show that
+     * it is not that survivor. An empty seed shows nothing, since it may be the survivor after a wipe. In any doubt the
+     * step is left to {@code quoratectl recover}. If the cluster has a leader, the seed is replaced as usual.
+     *
+     * @param callers the latest request of each instance that has called recently
+     */
+    public static boolean takesIdBack(Instance own, InitialCluster seeds, Survey survey, List<Report> callers) {
+        Instance former = own.repair().former();
+        return former != null
+                && own.isSeedOf(seeds)
+                && areSame(former.self().peerUrls(), own.self().peerUrls())
+                && survey.isComplete()
+                && survey.instances().allMatch(seed -> stillBelongsTo(former, seed))
+                && Stream.concat(survey.answers().values().stream(), callers.stream())
+                        .noneMatch(other -> other.status().hasLeader()
+                                || other.status().forcing()
+                                || other.instance()
+                                        .history()
+                                        .forkFrom(own.history())
+                                        .isPresent());
+    }
+
+    /** Returns whether a seed has data of a member's cluster, and does not know of that member's removal. */
+    private static boolean stillBelongsTo(Instance member, Instance seed) {
+        return seed.hasData()
+                && seed.clusterId() == member.clusterId()
+                && (seed.stage() != Stage.MEMBER || seed.lists(member.id()));
+    }
+
+    /**
      * Returns the history of an instance that has no record. If it was interrupted after it had set its data aside, it
      * takes the history of that data, so that it never answers "empty".
      */
@@ -71,6 +120,15 @@ public enum IdentityDecision {
                 .filter(history -> history.clusterId() != 0)
                 .max(Comparator.comparingInt(history -> history.forks().size()))
                 .orElse(History.of(0));
+    }
+
+    /** Returns the export among the copies of an instance that has no history. A bootstrap must include its data. */
+    public static Repair exportAmong(Collection<Instance> copies) {
+        return copies.stream()
+                .map(Instance::repair)
+                .filter(repair -> repair.step() == Step.EXPORTED)
+                .max(Comparator.comparingLong(repair -> repair.file().revision()))
+                .orElse(Repair.NONE);
     }
 
     /** Compares two lists of URLs, in any order. */

@@ -19,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>That cluster has removed the member that wrote the copy. Two restores with one token have the same cluster id,
  *       but only the true successor has removed this member. A record of release 0.0.4 names no such member, so there
  *       the cluster id alone decides.
- *   <li>The copy has a readable record, and has never failed a checksum.
+ *   <li>The copy has a readable record, and that record does not mark it as corrupt.
  * </ol>
  */
 @API(status = API.Status.INTERNAL)
 public enum OldDataDecision {
     DELETE,
+    /** The cluster seems to have all writes of the copy, but this directory has not received them yet. */
+    KEEP_UNTIL_CAUGHT_UP,
     /** The cluster has all writes of the copy, but a person should look at the disk first. */
     KEEP_CORRUPT,
     /** The copy is corrupt, and may have writes that the cluster lacks. */
@@ -33,22 +35,26 @@ public enum OldDataDecision {
     KEEP_WITH_WRITES;
 
     /**
-     * Decides for one copy, after the member has caught up.
+     * Decides for one copy.
      *
      * @param copy the record that lies with the copy; null if it is not readable
      * @param current the history of the member that has replaced the copy
-     * @param isRemoved tells whether the cluster of that member has removed an id
+     * @param isRemoved tells whether the cluster of that member has removed an id; null until it has caught up
      */
-    public static OldDataDecision of(@Nullable Instance copy, History current, LongPredicate isRemoved) {
+    public static OldDataDecision of(@Nullable Instance copy, History current, @Nullable LongPredicate isRemoved) {
         if (copy == null) {
             return KEEP_WITH_WRITES;
         }
         History old = copy.history();
-        boolean hasAllWrites = current.contains(old) && (old.formerId() == 0 || isRemoved.test(old.formerId()));
-        if (copy.isMarkedCorrupt()) {
-            // The end of a corrupt log is not known, so any recovery in between may have lost some of its writes.
-            return hasAllWrites && current.forkFrom(old).isEmpty() ? KEEP_CORRUPT : KEEP_CORRUPT_WITH_WRITES;
+        boolean hasAllWrites = old.clusterId() != 0
+                && current.contains(old)
+                // The end of a corrupt log is not known, so any recovery in between may have lost some of its writes.
+                && !(copy.isMarkedCorrupt() && current.forkFrom(old).isPresent());
+        if (hasAllWrites && isRemoved == null) {
+            return KEEP_UNTIL_CAUGHT_UP;
+        } else if (hasAllWrites && isRemoved != null && (old.formerId() == 0 || isRemoved.test(old.formerId()))) {
+            return copy.isMarkedCorrupt() ? KEEP_CORRUPT : DELETE;
         }
-        return hasAllWrites ? DELETE : KEEP_WITH_WRITES;
+        return copy.isMarkedCorrupt() ? KEEP_CORRUPT_WITH_WRITES : KEEP_WITH_WRITES;
     }
 }

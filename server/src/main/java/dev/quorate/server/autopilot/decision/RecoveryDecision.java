@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * working, and if a reachable instance has a newer log. It deletes no data of other instances, and keeps the whole log
  * of the survivor.
  *
- * @param end the last entry in the survivor's log
+ * @param end the last entry in the survivor's log, or in the copy that stands in for that log
  * @param exports whether the survivor cannot vote, so that a recovery writes a snapshot instead
  * @param others the latest report of each other instance that has answered or called, by name
  * @param survey the answers of the last round
@@ -55,7 +55,7 @@ public record RecoveryDecision(
         STOP,
         /** It tells the operator what a recovery would do. */
         DESCRIBE,
-        /** It restarts, since a recovery needs the log of a stopped member. The startup then decides again. */
+        /** It restarts, since only a stopped member can check or change its data. The startup then decides again. */
         RESTART,
         /** It continues its log as the only voter, under a new cluster id. */
         FORCE,
@@ -94,9 +94,15 @@ public record RecoveryDecision(
      * Returns why the data of an instance allows no recovery, whatever the other instances report.
      *
      * @param log null if the instance has no log that may be used
+     * @param hasCopy whether an {@link IntactCopy} that was set aside is later than that log
      */
     public static Optional<Refusal> ofOwnData(
-            Trigger trigger, boolean isSeed, Repair repair, @Nullable SurvivorLog log, boolean hasSnapshotFormat) {
+            Trigger trigger,
+            boolean isSeed,
+            Repair repair,
+            @Nullable SurvivorLog log,
+            boolean hasCopy,
+            boolean hasSnapshotFormat) {
         boolean removed = log != null && log.isRemoved(log.lastIndex());
         boolean whole = log != null && isWhole(log);
         if (trigger == Trigger.FLAG) {
@@ -108,7 +114,7 @@ public record RecoveryDecision(
             return whole ? Optional.empty() : because(Reason.FLAG_ON_PARTIAL_LOG);
         } else if (!hasSnapshotFormat) {
             return because(Reason.NO_SNAPSHOT_FORMAT);
-        } else if (whole || removed) {
+        } else if (hasCopy || (log != null && log.lastIndex() > 0)) {
             return Optional.empty();
         }
         return switch (repair.step()) {
@@ -120,7 +126,7 @@ public record RecoveryDecision(
 
     /** Returns whether a survivor cannot become the only voter. */
     public static boolean cannotVote(boolean isSeed, SurvivorLog log) {
-        return !isSeed || log.isRemoved(log.lastIndex());
+        return !isSeed || log.isRemoved(log.lastIndex()) || !isWhole(log);
     }
 
     /** Returns whether a log has come as far as the entry that adds its own member. */
@@ -142,10 +148,13 @@ public record RecoveryDecision(
     /**
      * Decides for a survivor that has not started Raft.
      *
+     * @param log null if a copy stands in for it
+     * @param hasMoved whether its peer URLs have changed without its cluster, so that it cannot be part of a quorum
      * @param hasListened whether its peer port has been open long enough for each running learner to call
      */
-    public Result beforeRaft(SurvivorLog log, int seedCount, boolean hasListened) {
-        Optional<Refusal> refusal = ofOthers().or(() -> ofMajority(log, seedCount));
+    public Result beforeRaft(@Nullable SurvivorLog log, int seedCount, boolean hasMoved, boolean hasListened) {
+        Optional<Refusal> refusal =
+                ofOthers().or(() -> log == null ? Optional.empty() : ofMajority(log, seedCount, hasMoved));
         if (refusal.isPresent()) {
             return new Result(Action.REFUSE, refusal.get());
         } else if (!survey.refusals().isEmpty()) {
@@ -161,11 +170,17 @@ public record RecoveryDecision(
         return new Result(exports ? Action.EXPORT : Action.FORCE, null);
     }
 
-    /** Decides for a survivor that runs Raft. */
-    public Result whileRunning(boolean hasLeader) {
+    /**
+     * Decides for a survivor that runs Raft.
+     *
+     * @param mayHaveMore whether a copy that is marked as corrupt may turn out to be intact and later than its log
+     */
+    public Result whileRunning(boolean hasLeader, boolean mayHaveMore) {
         Optional<Refusal> refusal;
         if (hasLeader) {
             refusal = because(Reason.OWN_LEADER);
+        } else if (mayHaveMore) {
+            return new Result(Action.RESTART, null);
         } else if (end.index() == 0) {
             refusal = because(Reason.NO_DATA);
         } else {
@@ -184,7 +199,7 @@ public record RecoveryDecision(
                         new Refusal(Reason.OTHER_HAS_LEADER, other.instance().name()))
                 .findFirst()
                 .or(() -> others.values().stream()
-                        .filter(other -> !other.instance().isMarkedCorrupt())
+                        .filter(other -> !other.instance().isMarkedCorrupt() || other.latestEnd() != null)
                         .flatMap(other -> compareWith(other).stream()
                                 .map(reason ->
                                         new Refusal(reason, other.instance().name())))
@@ -193,7 +208,7 @@ public record RecoveryDecision(
 
     private Optional<Reason> compareWith(Report report) {
         Instance other = report.instance();
-        Position theirs = other.history().end();
+        Position theirs = report.latestEnd();
         if (trigger != Trigger.FLAG && !report.status().recovers()) {
             return Optional.of(Reason.OTHER_RUNS_OLDER_RELEASE);
         } else if (other.clusterId() != own.clusterId()) {
@@ -214,7 +229,7 @@ public record RecoveryDecision(
      * Refuses if a majority of the voters is reachable, since they can elect a leader. A change of the membership that
      * may be uncommitted counts against that majority, so that a cluster which is stuck in such a change can recover.
      */
-    private Optional<Refusal> ofMajority(SurvivorLog log, int seedCount) {
+    private Optional<Refusal> ofMajority(SurvivorLog log, int seedCount, boolean hasMoved) {
         Set<Long> committed = new HashSet<>(log.membersAt(log.commitIndex()).voters());
         if (own.founder() && log.commitIndex() < own.members().size()) { // a crash has torn the entries of the founders
             own.members().forEach(founder -> committed.add(founder.id()));
@@ -224,7 +239,7 @@ public record RecoveryDecision(
         Set<Long> possible = new HashSet<>(committed);
         possible.addAll(latest);
         int votersMax = Math.max(possible.size(), seedCount);
-        int reachable = own.stage() == Stage.MEMBER && certain.contains(log.memberId()) ? 1 : 0;
+        int reachable = own.stage() == Stage.MEMBER && !hasMoved && certain.contains(log.memberId()) ? 1 : 0;
         for (Report seed : others.values()) {
             Instance other = seed.instance();
             boolean votes = certain.contains(other.id()) || other.votes();

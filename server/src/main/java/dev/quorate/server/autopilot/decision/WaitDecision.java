@@ -40,9 +40,11 @@ public enum WaitDecision {
         } else if (!survey.isComplete()) {
             return NO_ADVICE;
         }
-        List<Instance> all = Stream.concat(survey.instances(), Stream.of(self)).toList();
-        List<Instance> allSeeds =
-                all.stream().filter(one -> one.isSeedOf(seeds)).toList();
+        List<Report> all = withOwn(own, survey).toList();
+        List<Instance> allSeeds = all.stream()
+                .map(Report::instance)
+                .filter(one -> one.isSeedOf(seeds))
+                .toList();
         List<Instance> members =
                 allSeeds.stream().filter(seed -> seed.stage() == Stage.MEMBER).toList();
         if (members.isEmpty() && allSeeds.stream().anyMatch(Instance::hasData)) {
@@ -62,7 +64,17 @@ public enum WaitDecision {
                 .anyMatch(count -> count > seeds.members().size() / 2);
     }
 
-    private static boolean hasReceivedNothing(Instance one) {
-        return !one.hasData() || Position.START.equals(one.history().end());
+    private static boolean hasReceivedNothing(Report one) {
+        return !one.instance().hasData() || Position.START.equals(one.latestEnd());
+    }
+
+    /** Returns whether there is no leader, and a restart could find data intact that was corrupt at the last check. */
+    public static boolean advisesCheck(Report own, Survey survey) {
+        return survey.withLeader().findAny().isEmpty()
+                && withOwn(own, survey).anyMatch(one -> one.instance().isMarkedCorrupt() && one.latestEnd() == null);
+    }
+
+    private static Stream<Report> withOwn(Report own, Survey survey) {
+        return Stream.concat(survey.answers().values().stream(), Stream.of(own));
     }
 }

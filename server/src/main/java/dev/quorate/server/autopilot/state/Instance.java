@@ -168,6 +168,9 @@ public record Instance(
                         12,
                         repair.snapshot() == null ? Bytes.EMPTY : repair.file().encode());
         history.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
+        if (repair.former() != null) {
+            out.bytes(13, repair.former().encode());
+        }
         if (history.end() != null) {
             out.bytesAlways(9, new Fork(0, 0, history.end()).encode());
         }
@@ -185,6 +188,10 @@ public record Instance(
 
     /** Throws an unchecked exception if the bytes are no record. */
     public static Instance decode(Bytes bytes) {
+        return decode(bytes, false);
+    }
+
+    private static Instance decode(Bytes bytes, boolean nested) {
         @Nullable Member self = null;
         Stage stage = Stage.EMPTY;
         long clusterId = 0;
@@ -197,6 +204,7 @@ public record Instance(
         long formerId = 0;
         Repair.Step step = Repair.Step.NONE;
         @Nullable KnownSnapshot snapshot = null;
+        @Nullable Bytes former = null;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
@@ -211,14 +219,18 @@ public record Instance(
                 case 10 -> formerId = in.varint();
                 case 11 -> step = constant(Repair.Step.values(), in.varint());
                 case 12 -> snapshot = KnownSnapshot.decode(in.bytes());
+                case 13 -> former = in.bytes();
                 default -> in.skip();
             }
         }
         if (self == null) {
             throw new MalformedProtoException("the record of the instance is incomplete");
+        } else if (nested && former != null) {
+            throw new MalformedProtoException("the former record has a former record");
         }
+        Repair repair = new Repair(step, snapshot, former == null ? null : decode(former, true));
         History history = new History(clusterId, List.copyOf(forks), end, formerId);
-        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, new Repair(step, snapshot));
+        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, repair);
     }
 
     private static <T> T constant(T[] values, long number) {

@@ -4,12 +4,15 @@ package dev.quorate.server.autopilot.state;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.autopilot.state.History.Fork;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.node.Position;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request and the response of the one call between instances. Immutable.
@@ -33,10 +36,17 @@ public record Report(Instance instance, Status status, String seeds, String toke
      * @param forcing it is about to force a recovery
      * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
      * @param leaderId the id of its leader; 0 if it is not known
+     * @param copyEnd the last entry of intact data that it does not run on, but that is later than its log; or null
      */
-    public record Status(boolean hasLeader, boolean applying, boolean forcing, boolean recovers, long leaderId) {
+    public record Status(
+            boolean hasLeader,
+            boolean applying,
+            boolean forcing,
+            boolean recovers,
+            long leaderId,
+            @Nullable Position copyEnd) {
         public Status(boolean hasLeader, boolean applying, boolean forcing) {
-            this(hasLeader, applying, forcing, true, 0);
+            this(hasLeader, applying, forcing, true, 0, null);
         }
     }
 
@@ -60,8 +70,15 @@ public record Report(Instance instance, Status status, String seeds, String toke
         if (others.stream().noneMatch(other -> other.instance.id() == status.leaderId && !other.status.hasLeader)) {
             return this;
         }
-        Status checked = new Status(false, status.applying, status.forcing, status.recovers, 0);
+        Status checked = new Status(false, status.applying, status.forcing, status.recovers, 0, status.copyEnd);
         return new Report(instance, checked, seeds, token, removed, obstacle);
+    }
+
+    /** Returns the last entry of the latest intact data of the sender; null if it is not known. */
+    public @Nullable Position latestEnd() {
+        return status.copyEnd != null || instance.isMarkedCorrupt()
+                ? status.copyEnd
+                : instance.history().end();
     }
 
     /** Returns whether two instances have different histories, and neither may join the other. */
@@ -98,6 +115,9 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 .varint(11, status.leaderId)
                 .varint(12, obstacle.kind().ordinal());
         obstacle.snapshots().forEach(file -> out.bytesAlways(10, file.encode()));
+        if (status.copyEnd != null) {
+            out.bytesAlways(13, new Fork(0, 0, status.copyEnd).encode());
+        }
         return out.toBytes();
     }
 
@@ -114,6 +134,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
         boolean recovers = false;
         long leaderId = 0;
         long kind = 0;
+        @Nullable Position copyEnd = null;
         List<KnownSnapshot> snapshots = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
@@ -129,10 +150,11 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 case 10 -> snapshots.add(KnownSnapshot.decode(in.bytes()));
                 case 11 -> leaderId = in.varint();
                 case 12 -> kind = in.varint();
+                case 13 -> copyEnd = Fork.decode(in.bytes()).end();
                 default -> in.skip();
             }
         }
-        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId);
+        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId, copyEnd);
         return new Report(
                 Instance.decode(instance), status, seeds, token, removed, Obstacle.decode(kind, obstacle, snapshots));
     }

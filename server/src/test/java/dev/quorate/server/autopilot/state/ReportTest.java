@@ -57,7 +57,9 @@ final class ReportTest {
             Instance instance = Instance.decode(Bytes.wrap(Mutations.bytes(input)));
             assertThat(Instance.decode(instance.encode())).isEqualTo(instance);
         });
-        mutations.checkMutationsOf(Mutations.input(EMPTY.encode()), Mutations.input(FULL.encode()));
+        Instance marked = Instance.withNewId(SELF, FORKED, new Repair(Repair.Step.CORRUPT, null, FULL));
+        mutations.checkMutationsOf(
+                Mutations.input(EMPTY.encode()), Mutations.input(FULL.encode()), Mutations.input(marked.encode()));
         assertThat(mutations.checkLargest(100_000, Mutations.input(EMPTY.encode()), "\102\0", "")) // forks
                 .isTrue();
     }
@@ -79,8 +81,8 @@ final class ReportTest {
     void keepsTheLeaderOfALearnerUnlessThatHasSteppedDown(boolean leads) {
         Instance voter = new Instance(OTHER, Stage.MEMBER, History.of(7), List.of(), false, "", false, Repair.NONE);
         Report leader = new Report(voter, new Report.Status(leads, false, false));
-        Report learner =
-                Report.decode(new Report(FULL, new Report.Status(true, false, false, true, OTHER.id())).encode());
+        Report learner = Report.decode(
+                new Report(FULL, new Report.Status(true, false, false, true, OTHER.id(), new Position(2, 5))).encode());
 
         assertThat(learner.checkedAgainst(List.of(leader)).status().hasLeader()).isEqualTo(leads);
         assertThat(learner.checkedAgainst(List.of()).status().hasLeader()).isTrue();
