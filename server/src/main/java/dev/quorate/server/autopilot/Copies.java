@@ -37,8 +37,12 @@ final class Copies {
         this.store = store;
     }
 
-    /** Finds the intact data with the latest log. Data that is marked as corrupt is read in full. Blocks. */
-    void check() {
+    /**
+     * Finds the intact data with the latest log. Data that is marked as corrupt is read in full. Blocks.
+     *
+     * @param forRecovery whether to read any other copy in full too, since it may be used
+     */
+    void check(boolean forRecovery) {
         Instance own = self.stored();
         SortedMap<String, Bytes> aside = store.readAside();
         if (own == null || !own.hasData() || (own.stage() == Stage.MEMBER && aside.isEmpty())) {
@@ -55,7 +59,7 @@ final class Copies {
             if (record != null && record.hasData()) {
                 IntactCopy copy = new IntactCopy(entry.getKey(), record.history(), endOf(entry.getKey()));
                 Position lead = copy.leadOver(own.history(), latest).orElse(null);
-                if (lead != null && (!record.isMarkedCorrupt() || isIntact(entry.getKey()))) {
+                if (lead != null && (!(forRecovery || record.isMarkedCorrupt()) || isIntact(entry.getKey()))) {
                     found = copy;
                     latest = lead;
                 }
@@ -65,28 +69,34 @@ final class Copies {
     }
 
     private boolean isIntact(@Nullable String place) {
-        String path = place == null ? self.config().storage().dataDir().toString() : place;
-        LOG.atInfo().addKeyValue("path", path).log("checking the data that has failed a checksum");
+        String path = pathOf(place);
+        LOG.atInfo().addKeyValue("path", path).log("checking all data");
         try {
             store.verify(place);
-            LOG.atWarn()
-                    .addKeyValue("path", path)
-                    .log("the data that has failed a checksum is intact now; check the disk");
+            LOG.atInfo().addKeyValue("path", path).log("the data is intact");
             return true;
         } catch (RuntimeException e) {
             LOG.atWarn()
                     .addKeyValue("path", path)
                     .addKeyValue("error", Sentences.damage(e))
-                    .log("the data is still damaged");
+                    .log("the data is damaged");
             return false;
         }
     }
 
-    /** A log that cannot be read counts as empty here. Whoever opens it to use it reports the damage. */
+    private String pathOf(@Nullable String place) {
+        return place == null ? self.config().storage().dataDir().toString() : place;
+    }
+
+    /** Returns the last entry of a log. A log that cannot be read counts as empty. */
     private Position endOf(@Nullable String place) {
         try {
             return Objects.requireNonNullElse(store.readEnd(place), Position.START);
         } catch (RuntimeException e) {
+            LOG.atWarn()
+                    .addKeyValue("path", pathOf(place))
+                    .addKeyValue("error", Sentences.damage(e))
+                    .log("the log is damaged");
             return Position.START;
         }
     }
@@ -97,13 +107,13 @@ final class Copies {
         return copy != null && copy.place() == null;
     }
 
-    /** Returns the result of the last check, if that data is later than a log. */
+    /** Returns the data that the last check has found, if its log goes further than this instance's own. */
     Optional<IntactCopy> laterThan(Position ownEnd) {
         return Optional.ofNullable(best)
                 .filter(copy -> copy.leadOver(self.now().history(), ownEnd).isPresent());
     }
 
-    /** Returns the end of that data, as the other instances should compare it; null if there is none. */
+    /** Like {@link #laterThan}, but returns the last entry that the data shares with the current history, or null. */
     @Nullable
     Position endLaterThan(Position ownEnd) {
         IntactCopy copy = best;

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link #deleteAside} deletes one copy. The caller has proved that the cluster has all writes of that copy. The
- *       record is deleted last, so an interrupted deletion is repeated. It follows no link and empties no mount.
+ *       record is deleted last, so an interrupted deletion is repeated. It empties no mount or link inside the copy.
  *   <li>{@link #replaceLog} deletes the WAL, but only after the new one is durable. See {@link RecoveredLog}.
  *   <li>{@link #bringBack} deletes {@code member}, but only if that has neither a log nor a store.
  * </ul>
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * DATA/member/autopilot       the record
  * DATA/member.removed/ID/     a former member, until its successor ID has caught up and has all of its writes
- * DATA/member.retained/ID/    a former member that must be kept; release 0.0.4 would delete it in member.removed
+ * DATA/member.retained/ID/    the same, for data that is corrupt or may have other writes; release 0.0.4 deletes all of member.removed
  * DATA/backup-TIME.db         the snapshot that {@code quoratectl recover} writes if the instance cannot vote
  * </pre>
  */

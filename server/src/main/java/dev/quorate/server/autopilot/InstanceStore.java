@@ -15,7 +15,10 @@ import java.util.function.BiFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** The data directory of an instance. Each change is atomic and durable; failures are unchecked. */
+/**
+ * The data directory of an instance. Each change is durable, and atomic unless its method says otherwise. Failures are
+ * unchecked.
+ */
 @API(status = API.Status.INTERNAL)
 public interface InstanceStore {
     /** Returns the record that lies with the data; null if there is none. */
@@ -74,13 +77,14 @@ public interface InstanceStore {
 
     /**
      * Makes a copy the present data, in three atomic steps: the copy gets a new record, the present data is retained
-     * under the id of that record, and the copy takes its place. A request of {@code recover} stays pending.
+     * under the id of that record, and the copy takes its place. A request of {@code recover} stays pending, unless the
+     * process ends in between.
      */
     void bringBack(String place, Bytes record);
 
     /** Returns the records that were set aside, by their place. */
     SortedMap<String, Bytes> readAside();
 
-    /** Deletes the data at one of these places. */
+    /** Deletes the data at one of these places. An interrupted deletion leaves the record, so that it is repeated. */
     void deleteAside(String place);
 }

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A recovery that listens to the other instances before it acts. Confined to the starting thread. */
+/** A recovery that listens to the other instances before it acts. Only {@link #mayForce} is thread-safe. */
 final class PendingRecovery {
     private final Trigger trigger;
     private final @Nullable SurvivorLog log;
@@ -54,7 +54,7 @@ final class PendingRecovery {
         Repair repair = self.stored() == null ? Repair.NONE : self.now().repair();
         if (trigger != Trigger.FLAG) {
             store.requests().respond(requestOf(trigger), State.ACCEPTED, "checking the data");
-            parts.copies().check();
+            parts.copies().check(true);
         }
         boolean reads = trigger == Trigger.FLAG
                 ? self.isSeed()
@@ -116,7 +116,7 @@ final class PendingRecovery {
         return log == null ? List.of() : RecoveryDecision.unlistedUrls(log, self.seeds());
     }
 
-    /** Returns whether this instance may become the only voter. Thread-safe. */
+    /** Returns whether this instance may become the only voter. */
     boolean mayForce() {
         return trigger != Trigger.CHECK && !exports;
     }

@@ -70,7 +70,6 @@ final class RepairSteps {
     private final InstanceStore store;
     private final @Nullable SnapshotFormat format;
     private long loggedNanos;
-    private volatile boolean recovered;
 
     RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, @Nullable SnapshotFormat format) {
         this.self = self;
@@ -123,12 +122,11 @@ final class RepairSteps {
                     whole.log().state());
         }));
         respond(State.WORKING, "starting the member");
-        recovered = true;
     }
 
-    /** Completes the response to a recovery. Thread-safe. */
+    /** Completes the response to a recovery, which may have begun before a restart. Thread-safe. */
     void announceReady() {
-        if (recovered) {
+        if (store.requests().isWorking() && !self.now().history().forks().isEmpty()) {
             respond(
                     State.DONE,
                     "Recovered, as cluster " + Long.toHexString(self.now().clusterId())

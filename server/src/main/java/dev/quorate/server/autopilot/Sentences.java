@@ -276,7 +276,7 @@ final class Sentences {
         if (known.callerWithData().isPresent()) {
             return "is called by " + known.callerWithData().orElseThrow().name() + ", which has data";
         } else if (known.unread()) {
-            return "has not read its initial-snapshot yet"; // release a62ea136 compares this text
+            return "has not read its initial-snapshot yet"; // must not change, since release 0.0.5 compares it
         }
         Stream<String> exports = known.exporters().stream()
                 .map(other -> "knows that " + other.name() + " "

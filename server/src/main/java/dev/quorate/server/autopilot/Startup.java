@@ -69,7 +69,8 @@ final class Startup implements AutoCloseable {
     private boolean toldFounderEmpty; // during this round; guarded by this
     private volatile KnownData knownFiles = NO_FILES;
     private volatile @Nullable PendingRecovery recovery;
-    private volatile @Nullable Position logEnd; // null until a recovery makes it matter
+    private volatile @Nullable Position logEnd; // what this instance reports; null until a recovery makes it matter
+    private boolean hasReadLog; // false if logEnd only stands for a log that is corrupt or missing
 
     Startup(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
         this.parts = parts;
@@ -100,7 +101,7 @@ final class Startup implements AutoCloseable {
         if (request.isPresent()) {
             beginRecovery(PendingRecovery.triggerOf(request.get()));
         } else {
-            copies.check();
+            copies.check(false);
         }
         if (recovery == null && self.isForcing()) {
             beginRecovery(Trigger.FLAG);
@@ -167,7 +168,7 @@ final class Startup implements AutoCloseable {
             if (self.isWaiting()) {
                 return begin(); // an instance that has exported its data looks for a new cluster
             }
-            copies.check(); // the data may have been set aside or recovered
+            copies.check(false); // the data may have been set aside or recovered
             return null;
         });
     }
@@ -212,6 +213,7 @@ final class Startup implements AutoCloseable {
 
     private void decideJoin(Survey survey) {
         if (copies.isOwnDataIntact()
+                && hasListened()
                 && IdentityDecision.takesIdBack(self.now(), self.seeds(), survey, calls.callers(CALLER_ELECTIONS))) {
             steps.takeIdBack();
             return;
@@ -230,7 +232,7 @@ final class Startup implements AutoCloseable {
                 steps.enterFounding(founder.clusterId(), founder.members(), founder.repair());
             }
             case START -> steps.startAsFounder();
-            case JOIN -> steps.join(Objects.requireNonNull(result.seed()), logEnd);
+            case JOIN -> steps.join(Objects.requireNonNull(result.seed()), hasReadLog ? logEnd : null);
         }
         if (result.action() == Action.FOUND || result.action() == Action.FOLLOW || result.action() == Action.JOIN) {
             logEnd = null; // that log is set aside now
@@ -245,15 +247,16 @@ final class Startup implements AutoCloseable {
             throw new AutopilotException(Sentences.moved(self));
         } else if (self.hasMoved() || observe(survey).departure() != Action.WAIT) {
             steps.leave();
-            copies.check();
+            copies.check(false);
         }
     }
 
     private JoinDecision observe(Survey survey) {
         if (logEnd == null && survey.reportsForkOf(self.now().history())) {
-            // Corrupt data counts as empty, so the instance joins any recovery. That data is never deleted.
+            // A corrupt or missing log counts as empty, so the instance joins any recovery. Its data is then retained.
             SurvivorLog log =
                     self.now().isMarkedCorrupt() ? null : ports.store().readLog();
+            hasReadLog = log != null;
             logEnd = log == null ? Position.START : Position.of(log, log.lastWriteIndex());
         }
         return new JoinDecision(state().instance(), self.seeds(), survey);
@@ -275,6 +278,7 @@ final class Startup implements AutoCloseable {
                 steps.adopt(log.memberId(), log.clusterId(), log.rows().member(log.memberId()));
             }
             if (log != null && !self.now().isMarkedCorrupt()) {
+                hasReadLog = true;
                 logEnd = Position.of(log, log.lastIndex());
             }
             listenMillis = calls.millis();
@@ -287,7 +291,9 @@ final class Startup implements AutoCloseable {
     }
 
     private void reportWait(Survey survey) {
-        copies.settle(null, hasListened());
+        if (recovery == null) { // a pending recovery may refer to a copy by its place
+            copies.settle(null, hasListened());
+        }
         boolean allEmpty = survey.areAllEmpty(self.now());
         BootstrapDecision bootstrap = bootstrap(survey);
         if (allEmpty && bootstrap.needsOperator()) {

@@ -46,6 +46,8 @@ import org.slf4j.Logger;
  *   <li>{@link #restartLog} replaces the WAL only after {@link RepairSteps} has made all of it durable in the store.
  *   <li>{@link #settleOldData} deletes a copy only if {@link OldDataDecision} proves that the cluster has its writes.
  * </ul>
+ *
+ * <p>Reading the log opens the store as any startup does, which completes an interrupted installation of a snapshot.
  */
 final class Steps {
     private static final Logger LOG = Logs.of(Steps.class);
@@ -212,7 +214,8 @@ final class Steps {
     /**
      * Enters the cluster of a member that lists this instance.
      *
-     * @param logEnd the end of the old log; null unless a recovery lies between the old data and that cluster
+     * @param logEnd the last write in the old log, if a recovery lies between that log and the cluster. Without it, no
+     *     deletion can be proved safe after a recovery
      */
     void join(Instance member, @Nullable Position logEnd) {
         setAside(logEnd);
@@ -229,7 +232,8 @@ final class Steps {
         if (logEnd != null && own.stage() == Stage.REJOINING) {
             self.write(own.with(own.history().endingAt(logEnd))); // OldDataDecision compares this end with the fork
         }
-        store.setAside(own.id(), own.isMarkedCorrupt() || own.clusterId() == 0); // retains what is never deleted
+        boolean isNeverDeleted = own.isMarkedCorrupt() || own.repair().step() == Step.EXPORTED;
+        store.setAside(own.id(), isNeverDeleted);
         actions.report(Actions.Kind.SET_ASIDE, config.name(), "this member was removed, and joins again");
     }
 
@@ -260,12 +264,12 @@ final class Steps {
 
     /** Marks the data as corrupt, if the member can be replaced. Returns the failure to report. */
     Throwable afterChecksumFailure(Throwable cause) {
+        Optional<String> earlier = corruptCopy(); // before the lock, which a repair takes while it holds the store
         synchronized (self) {
             Instance own = self.stored();
             if (own == null) {
                 return cause;
             }
-            Optional<String> earlier = corruptCopy();
             boolean hasOtherSeed = new MemberSettings(0, 0, config).isReplaceable();
             return switch (IdentityDecision.afterChecksumFailure(own, hasOtherSeed, earlier.isPresent())) {
                 case KEEP ->
@@ -292,7 +296,7 @@ final class Steps {
     /** Removes the mark of corruption, and makes the instance the member that it was before. */
     void takeIdBack() {
         Instance former = Objects.requireNonNull(self.now().repair().former());
-        self.write(former.with(self.now().history().leftBy(0)));
+        self.write(former.with(self.now().history().leftBy(0).endingAt(null)));
         LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(former.id()))
                 .log("this member takes its id back, since its data is intact and its cluster has no leader");

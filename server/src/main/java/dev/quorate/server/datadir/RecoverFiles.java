@@ -97,6 +97,15 @@ public final class RecoverFiles implements RecoverRequests {
         return Optional.empty();
     }
 
+    @Override
+    public boolean isWorking() {
+        try {
+            return response().filter(last -> last.state() == State.WORKING).isPresent();
+        } catch (IOException | RuntimeException e) {
+            return false; // no command can read that response either
+        }
+    }
+
     private boolean hasExpired(Path file) {
         try {
             long age = wallMillis.getAsLong() - Files.getLastModifiedTime(file).toMillis();

@@ -28,6 +28,9 @@ public interface RecoverRequests {
 
     Optional<Request> pending();
 
+    /** Returns whether the last response has the state {@code WORKING}, so that a command may wait for more. */
+    boolean isWorking();
+
     /** Adds lines to the response. */
     void respond(Request request, State state, String text);
 }

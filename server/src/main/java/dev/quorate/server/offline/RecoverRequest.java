@@ -109,6 +109,9 @@ public final class RecoverRequest {
             }
             return log == null ? "no log" : "a log up to index " + log.lastIndex() + " (term " + log.lastTerm() + ")";
         } catch (WalDamagedException e) {
+            if (hasCopies) {
+                return "a damaged log";
+            }
             throw new IllegalArgumentException("recover another instance, since " + e.getMessage(), e);
         }
     }

@@ -530,6 +530,11 @@ final class InstanceProcess extends SimulatedProcess {
         }
 
         @Override
+        public boolean isWorking() {
+            return false;
+        }
+
+        @Override
         public void respond(Request request, State state, String text) {
             survive();
             if (state != State.ACCEPTED && directory.request == request) {

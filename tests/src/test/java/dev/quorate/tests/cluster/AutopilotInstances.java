@@ -84,6 +84,10 @@ abstract class AutopilotInstances {
         return scheme + "://127.0.0.1:" + ports.computeIfAbsent(name, any -> Ports.next());
     }
 
+    void changeAllPorts() {
+        ports.clear();
+    }
+
     String initialCluster() {
         return seeds.stream().map(name -> name + "=" + url(name)).collect(Collectors.joining(","));
     }

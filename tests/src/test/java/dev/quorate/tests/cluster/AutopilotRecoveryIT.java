@@ -150,10 +150,15 @@ class AutopilotRecoveryIT extends AutopilotInstances {
     @Test
     void keepsOldDataOfAnotherHistoryAndSaysHowToReadIt() throws Exception {
         runAndStop(true);
-        Path kept = Files.createDirectory(work.resolve("a/member.removed")).resolve("1");
-        Files.move(work.resolve("b/member"), kept);
+        Files.move(
+                work.resolve("b/member"),
+                Files.createDirectory(work.resolve("a/member.removed")).resolve("1"));
+        Path kept = work.resolve("a/member.retained/1");
         start("a", FORCE).get();
         awaitLog(kept + " is kept");
+        assertThat(work.resolve("a/member.removed"))
+                .as("release 0.0.4 would delete it")
+                .doesNotExist();
 
         Files.move(kept, Files.createDirectory(work.resolve("reader")).resolve("member"));
         assertHas(startCopy("reader"), "later");

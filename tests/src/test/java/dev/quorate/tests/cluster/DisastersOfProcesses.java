@@ -62,7 +62,7 @@ class DisastersOfProcesses extends DisasterRecoveryIT {
     private void assertReplaced(Instance instance, long formerId) throws IOException {
         Conditions.retry("a new id of " + instance.name, instance::id, id -> id != 0 && id != formerId);
         cluster.assertWhole();
-        assertThat(files(instance.data().resolve("member.removed"), ".wal")).isNotEmpty();
+        assertThat(files(instance.data().resolve("member.retained"), ".wal")).isNotEmpty();
     }
 
     @Test
@@ -83,7 +83,7 @@ class DisastersOfProcesses extends DisasterRecoveryIT {
         c.spawn();
         assertThat(c.awaitFailure()).contains("corrupt a second time");
         assertThat(c.id()).isEqualTo(second);
-        DurableFiles.deleteTree(c.data().resolve("member.removed"));
+        DurableFiles.deleteTree(c.data().resolve("member.retained"));
         cluster.start(List.of(c));
         assertReplaced(c, second);
 

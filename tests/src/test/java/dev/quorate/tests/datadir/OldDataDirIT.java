@@ -117,9 +117,11 @@ class OldDataDirIT {
     @Test
     void continuesARecoveredClusterAndKeepsItsRetainedData() throws IOException, InterruptedException {
         unpack("retained-a62ea136.tar.gz", "retained", work.resolve("unpacked"));
-        Path corrupt = work.resolve("unpacked/m1/member.removed/3ad995cfa070a3ad");
-        Path exported = work.resolve("unpacked/m4/member.removed/5564738ca070ac36");
-        List<FileTree> retained = List.of(FileTree.read(corrupt), FileTree.read(exported));
+        Path corrupt = work.resolve("unpacked/m1/member.retained/3ad995cfa070a3ad");
+        Path exported = work.resolve("unpacked/m4/member.retained/5564738ca070ac36");
+        List<FileTree> retained = List.of(
+                FileTree.read(work.resolve("unpacked/m1/member.removed/3ad995cfa070a3ad")),
+                FileTree.read(work.resolve("unpacked/m4/member.removed/5564738ca070ac36")));
         try (ServerProcess survivor = spawnRecovered("m1");
                 ServerProcess learner = spawnRecovered("m4")) {
             survivor.awaitLine(corrupt + " is kept, since it may have writes that this cluster lacks, and is corrupt");

@@ -115,7 +115,11 @@ public enum IdentityDecision {
      * takes the history of that data, so that it never answers "empty".
      */
     public static History withoutRecord(Collection<Instance> copies) {
+        // A rejoining instance has given up its id before it sets its data aside. A copy that still has the record of a
+        // member is only the log that made way for an export, so it counts last.
+        boolean onlyMembers = copies.stream().allMatch(copy -> copy.stage() == Stage.MEMBER);
         return copies.stream()
+                .filter(copy -> onlyMembers || copy.stage() != Stage.MEMBER)
                 .map(Instance::history)
                 .filter(history -> history.clusterId() != 0)
                 .max(Comparator.comparingInt(history -> history.forks().size()))

@@ -9,8 +9,8 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Data that no member runs on, but from which a recovery could start. It was found intact at this start, or for
- * {@code quoratectl recover}. Immutable.
+ * Data that no member runs on, but from which a recovery could start. Its log is readable. If it was marked as corrupt,
+ * or {@code quoratectl recover} is about to use it, all of it was read. Immutable.
  *
  * @param place where it was set aside; null for the data that is still in place, but whose id was given up
  * @param history the history in its record

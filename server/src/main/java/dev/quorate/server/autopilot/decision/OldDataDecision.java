@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The member that has replaced the copy has caught up with a leader, so this directory has that cluster's data.
  *   <li>That cluster has every write of the copy. Either no forced recovery lies between the two, or the log of the
- *       copy ends before the fork.
+ *       copy ends at or before the fork.
  *   <li>That cluster has removed the member that wrote the copy. Two restores with one token have the same cluster id,
- *       but only the true successor has removed this member. A record of release 0.0.4 names no such member, so there
+ *       but only the true successor has removed this member. If the record names no such member, as in release 0.0.4,
  *       the cluster id alone decides.
  *   <li>The copy has a readable record, and that record does not mark it as corrupt.
  * </ol>
@@ -50,10 +50,12 @@ public enum OldDataDecision {
                 && current.contains(old)
                 // The end of a corrupt log is not known, so any recovery in between may have lost some of its writes.
                 && !(copy.isMarkedCorrupt() && current.forkFrom(old).isPresent());
-        if (hasAllWrites && isRemoved == null) {
-            return KEEP_UNTIL_CAUGHT_UP;
-        } else if (hasAllWrites && isRemoved != null && (old.formerId() == 0 || isRemoved.test(old.formerId()))) {
-            return copy.isMarkedCorrupt() ? KEEP_CORRUPT : DELETE;
+        if (hasAllWrites) {
+            if (isRemoved == null) {
+                return KEEP_UNTIL_CAUGHT_UP;
+            } else if (old.formerId() == 0 || isRemoved.test(old.formerId())) {
+                return copy.isMarkedCorrupt() ? KEEP_CORRUPT : DELETE;
+            }
         }
         return copy.isMarkedCorrupt() ? KEEP_CORRUPT_WITH_WRITES : KEEP_WITH_WRITES;
     }

@@ -39,7 +39,7 @@ public record RecoveryDecision(
     public enum Trigger {
         /** The setting {@code force-new-cluster}. */
         FLAG,
-        /** {@code quoratectl recover} without {@code --yes}, which changes nothing. */
+        /** {@code quoratectl recover} without {@code --yes}, which only compares the logs. */
         CHECK,
         /** {@code quoratectl recover --yes}. */
         RECOVER

@@ -103,7 +103,10 @@ public record History(
         return new History(clusterId, List.copyOf(all), end, formerId);
     }
 
-    /** Returns whether a recovery has skipped a revision. A backup of that revision has writes that were lost. */
+    /**
+     * Returns whether a recovery has skipped a revision. A backup of the old cluster at such a revision has writes that
+     * the recovery has lost.
+     */
     public boolean hasSkipped(long revision) {
         return forks.stream().anyMatch(fork -> fork.lastRevision < revision && revision < fork.nextRevision);
     }

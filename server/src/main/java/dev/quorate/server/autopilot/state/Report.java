@@ -36,7 +36,8 @@ public record Report(Instance instance, Status status, String seeds, String toke
      * @param forcing it is about to force a recovery
      * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
      * @param leaderId the id of its leader; 0 if it is not known
-     * @param copyEnd the last entry of intact data that it does not run on, but that is later than its log; or null
+     * @param copyEnd the last entry in old data that the sender keeps, if that data is intact and goes further than the
+     *     log of its member; otherwise null
      */
     public record Status(
             boolean hasLeader,
