@@ -63,7 +63,7 @@ corrupt_m3() {
   start 3
   retry grep 'is kept, since it is corrupt' m3.log
   # shellcheck disable=SC2034 # the page uses it
-  id=$(ls m3.data/member.removed)
+  id=$(ls m3.data/member.retained)
   expect red 3
 }
 
