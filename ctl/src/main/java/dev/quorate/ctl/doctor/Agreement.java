@@ -27,7 +27,7 @@ final class Agreement {
         findings = survey.findings;
     }
 
-    /** Returns whether the addresses lead to separate clusters with one id, whose data cannot be compared. */
+    /** Reports a split brain, and returns whether there is one: separate clusters that have the same cluster id. */
     boolean findsSplit(List<Source> sources) {
         List<Source> reading = sources.stream()
                 .filter(one -> one.reads() && row(one, one.id()).isPresent())
@@ -58,9 +58,11 @@ final class Agreement {
     }
 
     /**
-     * Compares the data, and returns the members with the same hash; none if any member differs.
+     * Compares the revisions and hashes of the members. Returns the members that are known to have the same data, or an
+     * empty set if any member differs.
      *
-     * @param revision the highest that any member had before their last reads
+     * @param revision the highest revision that the members reported at first. Each member has made a linearizable read
+     *     since, so one with a lower revision has different data
      */
     Set<Long> data(long revision) {
         Map<Long, Long> revisions = new LinkedHashMap<>();
@@ -83,11 +85,15 @@ final class Agreement {
         return Set.of();
     }
 
-    /** Hashes are comparable only at the same compaction. A member differs unless a majority has its hash. */
+    /**
+     * Compares the hashes of members that were compacted at the same revision, since other hashes are not comparable.
+     * Reports each member whose hash is not shared by a majority of those members.
+     */
     private Set<Long> hashes() {
         Map<Long, HashKvResponse> hashes = new LinkedHashMap<>();
         survey.reached.forEach((id, source) -> hashes.computeIfAbsent(id, first -> source.hash()));
-        // Without any key, a hash includes the rows that a running compaction has not yet deleted.
+        // If a store has no keys, its hash includes rows that a running compaction has not deleted yet. Different
+        // hashes prove nothing then.
         boolean empty = survey.anyMetrics(page -> page.value("etcd_debugging_mvcc_keys_total") == 0);
         Set<Long> agreeing = new HashSet<>();
         List<Long> differing = new ArrayList<>();
@@ -101,7 +107,8 @@ final class Agreement {
                 (2 * equal <= peers.size() ? differing : agreeing).add(id);
             }
         });
-        // Under writes, a member with older or newer data passes the check of the revisions, so they must be equal.
+        // Advise replacing a member only if all members have the same revision. While clients write, the check in
+        // data() can miss a member whose data is older or newer than that of the majority.
         boolean level = survey.reached.values().stream()
                         .map(Source::revision)
                         .filter(one -> one != 0)

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Reports each active alarm with the step that is still missing. */
+/** Reports each active alarm, with what the operator still has to do to clear it. */
 final class Alarms {
     private static final Pattern ALARM = Pattern.compile("(?:memberID:(\\d+) +)?alarm:(\\w+)");
     private static final String DISARM = "quoratectl alarm disarm";
@@ -34,7 +34,8 @@ final class Alarms {
                                 .add(alarm.group(1) == null ? 0 : Long.parseUnsignedLong(alarm.group(1))));
             }
         });
-        // The command disarms every alarm, and clients must not get writes back on members that differ.
+        // "alarm disarm" clears all alarms at once, which allows writes again. So it is advised only if the voters are
+        // known to have the same data, or if NOSPACE is the only alarm.
         boolean alone = survey.members.size() == 1;
         boolean sound = alone
                 || (!agreeing.isEmpty()
@@ -61,7 +62,10 @@ final class Alarms {
         });
     }
 
-    /** One cause is enough, and the remedy for the history includes that for fragmentation. */
+    /**
+     * Reports the NOSPACE alarm with its cause, and returns whether a member has reported a cause. Only the first cause
+     * in {@link #SPACE} is reported. A large history precedes fragmentation there, since its remedy also defragments.
+     */
     private static boolean reportsCause(Survey survey, String text, boolean mayDisarm) {
         for (ProblemCode code : SPACE) {
             List<Long> full = survey.reached.keySet().stream()

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides whether a quorum works, and which member is to blame for missing members and failing connections. */
+/** Decides whether the cluster has a quorum, reports absent members, and finds the cause of failing connections. */
 final class Availability {
     private static final String NOBODY =
             "check --endpoints and the TLS flags, and that the member runs. It opens its client"
@@ -43,7 +43,7 @@ final class Availability {
         works = survey.reached.values().stream().anyMatch(Source::reads);
     }
 
-    /** @param others the sources that are not those of the reached members */
+    /** @param others all sources; this method removes those that it matches with an absent member */
     void run(List<Source> others) {
         List<Source> all = List.copyOf(others);
         List<Link> broken =
@@ -88,7 +88,10 @@ final class Availability {
                 .findFirst();
     }
 
-    /** A member without an answer is a problem, unless its peers see it and the fault may be that of this machine. */
+    /**
+     * Reports a member that has not answered. If its peers are connected to it, the fault may lie with the machine that
+     * runs {@code doctor}, so the member may only be listed as not checked.
+     */
     private void absent(Member member, List<Source> others, List<Link> broken) {
         if (member.id() == 0) {
             findings.unchecked(Check.MEMBERS, member.name(), "it is a gRPC proxy, which hides the members");
@@ -138,7 +141,10 @@ final class Availability {
         survey.explained.add(member.id());
     }
 
-    /** Clients that follow the member list dial the client URLs, and on another host, localhost is not this member. */
+    /**
+     * Reports a member that cannot be reached at its advertised client URLs, which clients take from the member list. A
+     * localhost URL is a problem if the peer URLs are not local, since clients on other hosts cannot use it.
+     */
     private void advertised(Member member, List<Source> sources) {
         List<String> urls = member.clientUrls().stream().map(Source::plain).toList();
         boolean fails = !urls.isEmpty()
@@ -161,7 +167,10 @@ final class Availability {
         }
     }
 
-    /** A removal needs a quorum, and without one the member may have the last copy of a write. */
+    /**
+     * Returns the remedy for an absent member. It advises a removal only while the cluster has a quorum: otherwise the
+     * removal would fail, and the member may have the last copy of a write.
+     */
     private String revival(Member member) {
         boolean added = member.name().isEmpty();
         String start = added
@@ -207,7 +216,9 @@ final class Availability {
     }
 
     /**
-     * Reports the member that is part of most faulty links, until none is left. A cause on its own list comes first.
+     * Attributes faulty links to members. It reports the member with the most faulty links, drops those links, and
+     * repeats until none is left. A member that itself reports a bad certificate or peer URL takes its broken links
+     * first, and gets no further report here.
      */
     private void blame(List<Link> links, boolean broken) {
         Predicate<Long> knowsCause =

@@ -5,7 +5,7 @@ import dev.quorate.api.problem.Problem;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The checks. Scripts rely on the names, and the code of a member's problem begins with one. */
+/** The checks of {@code doctor}. Their names appear in the output, so they must not change. */
 enum Check {
     ENDPOINTS,
     ACCESS,
@@ -30,7 +30,10 @@ enum Check {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** A later release may have further checks. */
+    /**
+     * Returns the check whose name begins the code of a problem. A member of a later release may send an unknown code,
+     * which counts as {@link #TASKS}.
+     */
     static Check of(Problem problem) {
         return Stream.of(values())
                 .filter(check -> problem.code().startsWith(check.text() + "."))

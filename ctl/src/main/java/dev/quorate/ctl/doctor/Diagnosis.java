@@ -22,7 +22,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Judges the answers: picks the cluster, runs the checks that compare its members, and reports what is left. */
+/**
+ * Turns the answers of the members into findings. It picks the cluster, runs the checks that compare its members, and
+ * then reports the problems of single members that no check has explained.
+ */
 final class Diagnosis {
     private static final long LAG_ENTRIES = 5000;
     private static final long STARTUP_SECONDS = 10;
@@ -38,7 +41,7 @@ final class Diagnosis {
     /**
      * Returns the findings for the sources and for the client's own certificates.
      *
-     * @param revisions the highest revision that a member of each cluster has reported at first
+     * @param revisions by cluster id, the highest revision in the first status responses of the members
      */
     static Findings of(List<Source> sources, Map<Long, Long> revisions, List<Expiry> own, Instant now) {
         Diagnosis diagnosis = new Diagnosis(now);
@@ -52,7 +55,9 @@ final class Diagnosis {
         identify(sources);
         survey.reached.forEach((id, source) -> survey.pending.put(id, MemberChecks.of(source, now)));
         Agreement agreement = new Agreement(survey);
-        if (agreement.findsSplit(sources)) { // the other remedies assume one cluster, and some would destroy a side
+        // A split brain ends the diagnosis. The remedies of the other checks assume one cluster, and some of them would
+        // destroy the data of one side.
+        if (agreement.findsSplit(sources)) {
             findings.summary = "The endpoints lead to separate clusters, each with a quorum of its own.";
             survey.pending.forEach((id, all) -> all.stream()
                     .filter(ProblemCode.MEMBERS_FORCED::is)
@@ -64,14 +69,16 @@ final class Diagnosis {
         Alarms.report(survey, agreement.data(revisions.getOrDefault(cluster, 0L)));
         agreement.versions();
         lag();
-        if (!survey.explained.isEmpty()) { // that cause explains the elections too
+        if (!survey.explained.isEmpty()) { // A fault that was already reported also explains frequent elections.
             survey.reached.keySet().forEach(id -> survey.take(id, ProblemCode.QUORUM_ELECTIONS));
         }
         rest();
         recent();
     }
 
-    /** Keeps the sources of the cluster that most addresses lead to, and returns its id. */
+    /**
+     * Returns the id of the cluster that most addresses lead to, and marks the sources of other clusters as foreign.
+     */
     private long chooseCluster(List<Source> sources) {
         Map<Long, Long> counts = new LinkedHashMap<>();
         sources.stream().filter(one -> clusterOf(one) != 0).forEach(one -> counts.merge(clusterOf(one), 1L, Long::sum));
@@ -101,7 +108,10 @@ final class Diagnosis {
                 : source.status().header().clusterId();
     }
 
-    /** Takes the newest member list, and for each member the address with the fewest gaps. */
+    /**
+     * Fills the survey with the newest member list, and with one source for each member that has answered. If several
+     * addresses lead to one member, the source with the fewest missing answers is used.
+     */
     private void identify(List<Source> sources) {
         long newest = -1;
         for (Source source : sources) {
@@ -114,7 +124,8 @@ final class Diagnosis {
                         source.id(),
                         source,
                         (old, next) -> old.gaps().size() <= next.gaps().size() ? old : next);
-            } else if (speaks && source.isMetricsPort()) { // an instance that waits for its cluster has no id
+                // The instance has no member id yet, since it waits for its cluster.
+            } else if (speaks && source.isMetricsPort()) {
                 MemberChecks.of(source, now).forEach(one -> findings.problem(source.address(), one));
             }
             if (status != null && !source.members().isEmpty() && status.raftAppliedIndex() > newest) {
@@ -125,7 +136,10 @@ final class Diagnosis {
         }
     }
 
-    /** A login needs a quorum, so without one its failure is a symptom. */
+    /**
+     * Reports an endpoint that the user has named, and that has not returned its status. A login needs a quorum, so a
+     * refusal by a member without a quorum is not reported as a problem of access.
+     */
     private void refusal(Source source) {
         String reason = "no status: " + source.gaps().get(Check.VERSIONS);
         if (!source.given() || source.status() != null || source.gaps().containsValue(Source.FOREIGN)) {
@@ -144,7 +158,10 @@ final class Diagnosis {
         }
     }
 
-    /** The leader knows what a member has not stored, and the member itself what it has not applied. */
+    /**
+     * Reports members that are far behind the leader. It takes the larger of two figures: the entries that the member
+     * has not stored, from the leader's metrics, and the entries that it has not applied, from its own status.
+     */
     private void lag() {
         Map<Long, Double> entries = new LinkedHashMap<>();
         survey.reached.forEach((id, source) -> {
@@ -164,7 +181,9 @@ final class Diagnosis {
 
     /** Reports the problems that no check has explained, and the checks that could not run. */
     private void rest() {
-        Map<String, Problem> shared = new HashMap<>(); // all members have the same keys, but slightly different figures
+        // All members report a large history with slightly different figures. Using the first report for all of them
+        // prints the problem once.
+        Map<String, Problem> shared = new HashMap<>();
         survey.reached.forEach((id, source) -> {
             String name = survey.name(id);
             for (Problem one : survey.pending.getOrDefault(id, List.of())) {
@@ -215,20 +234,27 @@ final class Diagnosis {
         }
         if (!survey.anyMetrics(page -> page.value("quorate_backup_overdue") >= 0)) {
             findings.unchecked(Check.BACKUP, name, "it reports no scheduled backups");
-        } else if (!survey.anyMetrics(page -> page.value("etcd_server_is_leader") == 1)) { // only it writes backups
+            // Only the leader writes backups, so only its metrics show whether one is overdue.
+        } else if (!survey.anyMetrics(page -> page.value("etcd_server_is_leader") == 1)) {
             findings.unchecked(Check.BACKUP, name, "no leader has answered");
         } else if (metrics.named("quorate_backup_overdue").isEmpty() && metrics.value("etcd_server_is_leader") == 1) {
             findings.problem(name, ProblemCode.BACKUP_OVERDUE.of("it leads, but reports no scheduled backups"));
         }
     }
 
-    /** Members never start at the same moment. */
+    /**
+     * Returns whether a problem was short enough to be part of a normal startup. Members never start at the same
+     * moment, so they briefly lack peers and a leader.
+     */
     private static boolean isStartup(Problem ended) {
         return (ProblemCode.MEMBERS_UNREACHABLE.is(ended) || ProblemCode.QUORUM_NO_LEADER.is(ended))
                 && Duration.between(ended.since(), ended.ended()).toSeconds() < STARTUP_SECONDS;
     }
 
-    /** Members that have seen the same trouble share a line, with the last end. */
+    /**
+     * Reports the problems that have ended. Problems with the same cause share one line, which shows the times of the
+     * one that ended last.
+     */
     private void recent() {
         Map<String, List<Map.Entry<String, Problem>>> byCause = new LinkedHashMap<>();
         survey.reached.forEach((id, source) -> Stream.ofNullable(source.list())

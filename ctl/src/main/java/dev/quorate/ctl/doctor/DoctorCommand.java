@@ -69,7 +69,10 @@ public final class DoctorCommand {
         }
     }
 
-    /** A printed command must reach the same cluster. It gets no secret, and finds the environment variables itself. */
+    /**
+     * Returns the flags that make a command in a remedy reach the same cluster. Passwords are left out. Settings from
+     * environment variables are left out too, since that command reads them itself.
+     */
     private static String connectionFlags(Arguments arguments) {
         return Stream.of(
                         "endpoints",
@@ -103,7 +106,10 @@ public final class DoctorCommand {
         out.close("]");
     }
 
-    /** Escapes control characters, so that a name cannot end its line or address the terminal. */
+    /**
+     * Prints one line for each finding. Control characters are escaped, so that text from a member cannot break the
+     * line or send commands to the terminal.
+     */
     private static void lines(Output out, String kind, Map<Finding, Set<String>> findings, String command) {
         findings.forEach((finding, members) -> {
             String text = finding.text() + (finding.remedy().isEmpty() ? "" : ". Remedy: " + remedy(finding, command));

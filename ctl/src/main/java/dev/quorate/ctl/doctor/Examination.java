@@ -41,8 +41,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Asks the endpoints, and the members that they name, all at once. The calls have no time limits: at the deadline,
- * those without an answer count as late. Only a login passes through the log, so alarms come from the status.
+ * Queries the endpoints and all members in their member lists concurrently. The calls share one deadline, at which each
+ * unanswered call counts as late. Apart from the login, no call goes through the Raft log, so alarms are read from the
+ * status responses.
  */
 final class Examination {
     private final ClientSettings settings;
@@ -50,15 +51,19 @@ final class Examination {
     private final Deadline deadline;
     private final List<X509Certificate> authorities;
     private final CompletableFuture<String> login;
-    private final Map<Long, Long> revisions = new ConcurrentHashMap<>(); // the highest in each cluster
-    private final Map<Long, Long> committed = new ConcurrentHashMap<>(); // by the leader of each cluster
-    private final CompletableFuture<Map<Long, Long>> surveyed = new CompletableFuture<>(); // the revisions so far
+    private final Map<Long, Long> revisions = new ConcurrentHashMap<>(); // highest revision, by cluster id
+    private final Map<Long, Long> committed = new ConcurrentHashMap<>(); // the leader's commit index, by cluster id
+    // A copy of revisions, taken when the members have been discovered, or after half of the time.
+    private final CompletableFuture<Map<Long, Long>> surveyed = new CompletableFuture<>();
     private final Map<List<Long>, CompletableFuture<HashKvResponse>> hashes = new ConcurrentHashMap<>();
     private final Map<String, Supplier<Source>> probes = new LinkedHashMap<>(); // guarded by this
     private final Queue<CompletableFuture<?>> discoveries = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<?>> questions = new ConcurrentLinkedQueue<>();
 
-    /** One login serves all members, also learners, which offer none. It leaves half of the time to the questions. */
+    /**
+     * Logs in once, and uses that token for all members, since learners accept no login. The login may take half of the
+     * time until the deadline, which leaves the other half for the queries.
+     */
     Examination(Session session, Console console) throws IOException {
         this.console = console;
         settings = session.settings();
@@ -76,7 +81,8 @@ final class Examination {
     Findings run() throws IOException {
         List<Expiry> own = expiries(certificates(settings.channels().tls().cert()));
         ask(settings.endpoints(), true);
-        await(discoveries, deadline.remainingNanos() / 2); // a member that hangs must not keep the others unchecked
+        // Wait only for half of the time, so that the other members can still be checked if one hangs.
+        await(discoveries, deadline.remainingNanos() / 2);
         surveyed.complete(Map.copyOf(revisions));
         await(discoveries, 0);
         await(questions, 0);
@@ -90,7 +96,7 @@ final class Examination {
         }
     }
 
-    /** Waits until all have ended, or only the given time is left. */
+    /** Waits until all pending calls have ended, or only {@code spareNanos} are left until the deadline. */
     private void await(Queue<CompletableFuture<?>> pending, long spareNanos) {
         for (var next = pending.peek(); next != null; next = pending.peek()) {
             CompletableFuture<Boolean> ended = next.handle((value, failure) -> true);
@@ -106,7 +112,7 @@ final class Examination {
         addresses.forEach(address -> probes.computeIfAbsent(Source.plain(address), plain -> ask(address, given)));
     }
 
-    /** Returns what gives the answers that have arrived so far. */
+    /** Starts all queries to one address. The returned supplier collects the answers that have arrived so far. */
     private Supplier<Source> ask(String address, boolean given) {
         var remote = login.exceptionally(failure -> "").thenCompose(token -> onThread(() -> connect(address, token)));
         var status = remote.thenCompose(services -> services.maintenance().status())
@@ -117,11 +123,13 @@ final class Examination {
                 .thenApplyAsync(this::follow, Examination::start);
         var read = members.thenCompose(
                 list -> cluster.join().memberList(status.join().leader() != 0));
-        // After this read, a member has every revision that any other had before, unless their data differs.
+        // This linearizable read begins after the members have reported their revisions. Afterwards, the member must
+        // have reached the highest of those revisions, unless its data differs.
         var current = read.thenCombine(surveyed, (list, all) -> cluster.join())
                 .thenCompose(service -> service.memberList(status.join().leader() != 0))
                 .thenCompose(list -> remote.join().maintenance().status());
-        var hash = current.thenCompose(answer -> members.join().size() == 1 // one without peers needs no scan
+        // a single member has no peer to compare with
+        var hash = current.thenCompose(answer -> members.join().size() == 1
                 ? CompletableFuture.completedFuture(null)
                 : hash(answer.header(), remote.join()));
         var lag = cluster.thenCombine(
@@ -131,7 +139,7 @@ final class Examination {
         Map<String, List<Expiry>> chains = new ConcurrentHashMap<>();
         var stall = onThread(() -> get(address, "/livez", chains).strip().replaceFirst("^ok$", ""));
         var list = onThread(() -> ProblemPage.parse(get(address, "/problems", chains)));
-        // An older member renders its metrics on the thread that responds to /livez.
+        // An older release serves /metrics and /livez on one thread, so /metrics is requested after /livez.
         var page = stall.handle((text, failure) -> true)
                 .completeOnTimeout(false, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
                 .thenCompose(asked -> onThread(() -> Samples.parse(get(address, "/metrics", chains))));
@@ -177,11 +185,15 @@ final class Examination {
     private RemoteServices connect(String address, String token) throws IOException {
         Client client = Client.create(settings.withEndpoint(address).withToken(token), warning -> {});
         console.resources().add(client::close);
-        Client.await(client.services().channel()); // fails at once, where a call would be repeated
+        // Connect first: a failed connection is reported at once, whereas a call would be retried.
+        Client.await(client.services().channel());
         return client.services();
     }
 
-    /** Follows only the clusters that the user has named. */
+    /**
+     * Records the revision of a member, and the commit index of a leader. Throws if an address from a member list leads
+     * to a cluster to which none of the user's endpoints belongs.
+     */
     private RemoteServices admit(StatusResponse status, boolean given, RemoteServices services) {
         ResponseHeader header = status.header();
         if (!given && !revisions.containsKey(header.clusterId())) {
@@ -215,13 +227,16 @@ final class Examination {
     private String get(String address, String path, Map<String, List<Expiry>> chains) throws IOException {
         var page = settings.channels()
                 .get(address, path, console.resources()::add, chain -> chains.put(address, expiries(chain)));
-        if (page.status() != 200 && !page.body().contains("[-]")) { // the mark of a failed health check
+        if (page.status() != 200 && !page.body().contains("[-]")) { // "[-]" marks a failed health check
             throw new IOException(path + " has the status " + page.status());
         }
         return page.body();
     }
 
-    /** Adds the authority of a chain. Its file may have others, and older copies of it, which are of no concern. */
+    /**
+     * Returns the expiry of each certificate in a chain, and of the CA that has issued it. The CA bundle may also hold
+     * unrelated CAs and older certificates of that CA, which are ignored.
+     */
     private List<Expiry> expiries(List<X509Certificate> chain) {
         var issuers =
                 chain.stream().map(X509Certificate::getIssuerX500Principal).toList();
@@ -254,7 +269,7 @@ final class Examination {
                 Examination::start);
     }
 
-    /** Returns the answer, or notes for each check why it is missing. */
+    /** Returns the answer to a query. If there is none, records the reason in {@code gaps} for each given check. */
     private static <T> Optional<T> answer(CompletableFuture<T> question, Map<Check, String> gaps, Check... checks) {
         String failure = failure(question);
         Stream.of(checks).filter(check -> !failure.isEmpty()).forEach(check -> gaps.put(check, failure));

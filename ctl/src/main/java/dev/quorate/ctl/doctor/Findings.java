@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Problems, those that have ended, and checks that were not made, each with the members to which it applies. */
+/**
+ * The result of {@code doctor}: current problems, recent problems, and checks that could not run. Each finding maps to
+ * the members that it concerns.
+ */
 final class Findings {
     /** For a check that was not made, the text is the reason, and the remedy is empty. */
     record Finding(Check check, String text, String remedy) {}

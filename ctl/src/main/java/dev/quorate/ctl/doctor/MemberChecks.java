@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The problems of one member: those on its list, or what the figures of etcd and of older releases show. */
+/**
+ * Finds the problems of one member. A current release lists them at {@code /problems}. For etcd and older releases,
+ * they are derived from the status and the metrics.
+ */
 final class MemberChecks {
     static final String EXPIRY = "quorate_certificate_expiry_timestamp_seconds";
 
@@ -40,7 +43,8 @@ final class MemberChecks {
         } else {
             list.stream().filter(Problem::isCurrent).forEach(found::add);
         }
-        source.handshake().stream() // a proxy has certificates of its own
+        // Also check the certificates from the TLS handshake, since a proxy in front of the member has its own.
+        source.handshake().stream()
                 .filter(seen ->
                         inUse.stream().noneMatch(known -> known.notAfter().equals(seen.notAfter())))
                 .flatMap(one -> one.problem(now))
@@ -55,7 +59,10 @@ final class MemberChecks {
         return Instant.ofEpochSecond((long) Math.max(-1e12, Math.min(1e12, seconds)));
     }
 
-    /** A missing metric is NaN, which exceeds no limit. etcd 3.5 has its quota only in the metrics. */
+    /**
+     * Returns the quota from the status, or from the metrics for etcd 3.5, whose status lacks it. Returns NaN if both
+     * lack it, so that no comparison with the quota finds a problem.
+     */
     static double quota(@Nullable StatusResponse status, Samples metrics) {
         return status != null && status.dbSizeQuotaBytes() != 0
                 ? (double) status.dbSizeQuotaBytes()
@@ -64,7 +71,7 @@ final class MemberChecks {
 
     private static void space(@Nullable StatusResponse status, Samples metrics, List<Problem> found) {
         for (String error : status == null ? List.<String>of() : status.errors()) {
-            String[] refusal = error.split("; ", 2); // these releases give cause and remedy only as text
+            String[] refusal = error.split("; ", 2); // older releases send "cause; remedy" as one text
             if (error.contains("share of the memory")) {
                 found.add(ProblemCode.MEMORY_KEYS.of(refusal[0] + ", so new keys are refused"));
             } else if (refusal[0].equals("the disk is nearly full")) {
@@ -91,10 +98,11 @@ final class MemberChecks {
                 .forEach(found::add);
     }
 
-    /** The histogram counts all syncs since the start of the process. */
+    /** Reports a slow disk from the histogram of WAL fsyncs, which covers the whole time since the member started. */
     private static void disk(Samples metrics, List<Problem> found) {
         double all = metrics.value("etcd_disk_wal_fsync_duration_seconds_count");
-        for (double[] limit : new double[][] {{0.512, 0.01}, {0.128, 0.5}}) { // seconds, and share of the syncs
+        // Each pair is a duration in seconds, and the share of the fsyncs that may take longer.
+        for (double[] limit : new double[][] {{0.512, 0.01}, {0.128, 0.5}}) {
             double slow = all - metrics.value("etcd_disk_wal_fsync_duration_seconds_bucket", String.valueOf(limit[0]));
             if (slow >= SLOW_SYNCS && slow > limit[1] * all) {
                 found.add(ProblemCode.DISK_SLOW.of(

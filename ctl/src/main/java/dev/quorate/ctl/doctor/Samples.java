@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The finite metrics of etcd and Quorate on a page in the text format of Prometheus. */
+/** The metrics of etcd and Quorate, parsed from the Prometheus text format. NaN and infinite values are skipped. */
 record Samples(List<Sample> all) {
     private static final Pattern LINE =
             Pattern.compile("(?md)^((?:etcd|quorate)_\\w++)(\\{.*}|) (-?\\d++\\.?\\d*+(?:[eE][-+]?\\d++)?)$");

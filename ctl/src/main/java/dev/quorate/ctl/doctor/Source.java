@@ -15,15 +15,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one address. An answer that is missing has a harmless value, and its reason is in {@code gaps}.
+ * The answers of one address. A missing answer is null, empty or 0, and {@code gaps} has the reason for each check that
+ * needs that answer.
  *
- * @param given whether the user has named the address, and not only a member list
- * @param silence why it does not serve clients; empty if it answers, even with a refusal
- * @param hash at a revision that is the same for all sources
- * @param lag entries that the leader had committed before this member was asked, and that it had not applied
+ * @param given true if the user has named the address; false if it comes from a member list
+ * @param silence why the address does not answer gRPC calls; empty if it answers, even with an error
+ * @param hash the hash of the member's keys, at a revision that is the same for all members
+ * @param lag the number of entries that the leader had committed, but this member had not yet applied
  * @param stall why {@code /livez} fails
- * @param revision after a linearizable read that began when all members had reported theirs; 0 if unknown
- * @param list the problems that the member has reported; null if it keeps no list
+ * @param revision the member's revision after a linearizable read, which began after all members had reported their
+ *     revisions; 0 if unknown
+ * @param list the problems that the member has reported; null if it does not serve {@code /problems}
  */
 // More than seven components: one for each question
 record Source(
@@ -43,7 +45,7 @@ record Source(
     static final String LATE = "no answer within --command-timeout";
     static final String FOREIGN = "it belongs to another cluster";
 
-    /** A certificate, and when it is due. */
+    /** The name of a certificate, with the times at which it should be renewed and at which it expires. */
     record Expiry(String name, CertificateExpiry times) {
         static Expiry of(X509Certificate certificate) {
             return new Expiry(String.valueOf(certificate.getSubjectX500Principal()), CertificateExpiry.of(certificate));
@@ -58,7 +60,7 @@ record Source(
         }
     }
 
-    /** Returns this address as one that leads to another cluster. */
+    /** Returns a source for the same address that has no answers, and is marked as belonging to another cluster. */
     Source asForeign() {
         return new Source(
                 address,
@@ -81,7 +83,7 @@ record Source(
         return status != null && status.leader() != 0 && !gaps.containsKey(Check.QUORUM);
     }
 
-    /** Returns whether the member has no leader, or waits for it in vain. */
+    /** Returns whether the member has no leader, or its linearizable read has timed out. */
     boolean lacksQuorum() {
         return status == null
                 ? metrics.value("etcd_server_has_leader") == 0
@@ -93,7 +95,10 @@ record Source(
         return list != null && !silence.isEmpty() && !silence.equals(LATE);
     }
 
-    /** Returns the id of the member, or 0. Metrics need no login, so they may be the only answer. */
+    /**
+     * Returns the member id, or 0 if it is unknown. Without a status, the id comes from the metrics, which need no
+     * login.
+     */
     long id() {
         return status == null ? metrics.memberId() : status.header().memberId();
     }

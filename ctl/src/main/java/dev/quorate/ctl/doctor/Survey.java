@@ -23,7 +23,7 @@ final class Survey {
     final Map<Long, Source> reached = new LinkedHashMap<>();
     final Map<Long, List<Problem>> pending = new LinkedHashMap<>();
 
-    /** Members for which a cause was reported that also explains lag and timeouts. */
+    /** Members with a reported fault that also explains their lag and timeouts, which are therefore not reported. */
     final Set<Long> explained = new HashSet<>();
 
     String name(long id) {
@@ -35,7 +35,7 @@ final class Survey {
         return reached.values().stream().map(Source::metrics).anyMatch(condition);
     }
 
-    /** Only a member with the autopilot has this metric. */
+    /** Returns whether any member runs the autopilot, judging by a metric that only the autopilot exports. */
     boolean hasAutopilot() {
         return anyMetrics(page -> page.value("quorate_disk_replacement_missing_bytes") >= 0);
     }
@@ -70,7 +70,10 @@ final class Survey {
                 > voters.size();
     }
 
-    /** Returns how to replace a member. The caller has seen that the others keep a quorum and have its data. */
+    /**
+     * Returns the remedy that replaces a member. The caller must have checked that the other members have a quorum and
+     * all of this member's data.
+     */
     String replacement(long id) {
         return hasAutopilot()
                 ? "stop it, move its data directory away, and start it"

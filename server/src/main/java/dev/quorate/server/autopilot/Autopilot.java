@@ -47,7 +47,7 @@ public final class Autopilot implements AutoCloseable {
     private final Startup startup;
     private volatile @Nullable MemberAutopilot running;
 
-    /** The surroundings of an instance. The problems must be polled by their owner. */
+    /** The disk, network, time and reporting that the autopilot uses. The caller must poll the problem list. */
     public record Ports(
             InstanceStore store,
             Network network,
@@ -77,7 +77,8 @@ public final class Autopilot implements AutoCloseable {
      *
      * @param format null if the class path has none
      * @param backup describes a backup of this cluster in the backup directory, if there is one
-     * @param initial reads the files that matter for {@code initial-snapshot}; null without that setting
+     * @param initial reads the snapshot files that a bootstrap with {@code initial-snapshot} has to compare; null
+     *     without that setting
      */
     public record SnapshotFiles(
             @Nullable SnapshotFormat format,
@@ -104,7 +105,7 @@ public final class Autopilot implements AutoCloseable {
     }
 
     /**
-     * Looks for the cluster, until it has to wait for the network or the timer. Blocks while it reads or repairs data.
+     * Runs the startup until it has to wait for the network or the timer. Blocks while it reads or repairs data.
      *
      * @return what to wait for before the next call; null when Raft may start
      * @throws AutopilotException if the instance must not go on
@@ -119,7 +120,7 @@ public final class Autopilot implements AutoCloseable {
         startup.close();
     }
 
-    /** Returns the record; null if the directory has data from a start without the autopilot. */
+    /** Returns the stored record of this instance; null if its data was written without the autopilot. */
     public @Nullable Instance record() {
         return self.stored();
     }
@@ -135,7 +136,7 @@ public final class Autopilot implements AutoCloseable {
         return Sentences.spaceOfCopies(copies.decide(null));
     }
 
-    /** Creates the autopilot of the restored member. Called before its peer transport starts. */
+    /** Creates the autopilot of a member that has loaded its data. Called before its peer transport starts. */
     public MemberAutopilot attach(
             long memberId, long clusterId, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
         steps.adopt(memberId, clusterId, member.membership().member(memberId));

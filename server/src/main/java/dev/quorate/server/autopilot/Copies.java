@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks at the data on which no member runs: copies that were set aside, and data whose id was given up. Changes none
- * of it, except through {@link Steps}. Thread-safe.
+ * Inspects the data that no member uses: copies that were set aside, and data in place whose member id was given up. It
+ * leaves all changes to {@link Steps}. Thread-safe.
  */
 final class Copies {
     private static final Logger LOG = Logs.of(Copies.class);
@@ -40,7 +40,7 @@ final class Copies {
     /**
      * Finds the intact data with the latest log. Data that is marked as corrupt is read in full. Blocks.
      *
-     * @param forRecovery whether to read any other copy in full too, since it may be used
+     * @param forRecovery whether to verify unmarked copies in full too, since a recovery may use one of them
      */
     void check(boolean forRecovery) {
         Instance own = self.stored();
@@ -113,7 +113,10 @@ final class Copies {
                 .filter(copy -> copy.leadOver(self.now().history(), ownEnd).isPresent());
     }
 
-    /** Like {@link #laterThan}, but returns the last entry that the data shares with the current history, or null. */
+    /**
+     * Returns the last entry that the data of {@link #laterThan} shares with the current history; null if there is no
+     * such data.
+     */
     @Nullable
     Position endLaterThan(Position ownEnd) {
         IntactCopy copy = best;
@@ -138,7 +141,8 @@ final class Copies {
     /**
      * Deletes, retains and reports the copies that were set aside. Returns whether there were any.
      *
-     * @param isStuck whether the instance has had no leader for a while, so that each copy matters to an operator
+     * @param isStuck whether the instance has had no leader for a while. All copies are reported then, since an
+     *     operator may need one for a recovery
      */
     synchronized boolean settle(@Nullable LongPredicate isRemoved, boolean isStuck) {
         SortedMap<String, OldDataDecision> kept = new TreeMap<>();
@@ -147,7 +151,7 @@ final class Copies {
             try {
                 steps.settleOldData(place, decision).ifPresent(now -> kept.put(now, decision));
             } catch (AutopilotException e) {
-                notices.report(Sentences.unsettledData(place, e)); // the member works without that step
+                notices.report(Sentences.unsettledData(place, e)); // a failure here must not stop the member
             }
         });
         kept.forEach((place, decision) -> {

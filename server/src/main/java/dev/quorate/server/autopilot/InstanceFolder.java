@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All other steps move a whole directory by one rename, to a name that does not exist. After an interruption, the
  * data is therefore complete in one of the two places. The record lies inside that directory, so it moves with the
- * data, and no deletion of the data leaves its id.
+ * data. An operator who deletes the data thereby deletes the member id too.
  *
  * <pre>
  * DATA/member/autopilot       the record
@@ -91,7 +91,8 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     /**
-     * Locks the directory until {@link #close}. Afterwards the member holds the lock, and the files stay in use.
+     * Locks the directory until {@link #close}. After that, the member holds the lock, and this object can still be
+     * used.
      *
      * @param locking creates and locks {@code member}, and returns what unlocks it
      */
@@ -237,7 +238,10 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         }
     }
 
-    /** A rename would take a mount or a link in {@code member} along, and new data would land on another volume. */
+    /**
+     * Refuses mounts and links in {@code member}. A rename would move them away with the old data, so the new data
+     * would be written to a different volume than the operator intended.
+     */
     private void refuseMounts(Path... others) {
         try {
             List<Path> mounts = new ArrayList<>(Mounts.in(member));

@@ -37,7 +37,7 @@ public interface InstanceStore {
     /** Opens the store as {@link #readLog} does, creating it if necessary, and runs some work on it and its log. */
     <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);
 
-    /** Writes a snapshot with its hash to a place that is never set aside, and returns that. */
+    /** Writes a snapshot with its hash to a place that is never set aside, and returns its path. */
     Path saveSnapshot(String name, SnapshotImage image);
 
     RecoverRequests requests();
@@ -49,8 +49,8 @@ public interface InstanceStore {
     void replaceLog(Bytes record, SurvivorLog old, StoredLog next);
 
     /**
-     * Reads the whole log and all rows, and changes nothing. Throws if the data is damaged or incomplete. What a crash
-     * leaves, such as a torn end of the log, is intact.
+     * Reads the whole log and all rows, and changes nothing. Throws if the data is damaged or incomplete. The normal
+     * traces of a crash, such as a torn end of the log, do not count as damage.
      *
      * @param place a key of {@link #readAside}; null for the present data, before the member starts
      */
@@ -72,13 +72,16 @@ public interface InstanceStore {
      */
     void setAside(long id, boolean retain);
 
-    /** Moves a copy to where no earlier release deletes it, unless it is there, and returns its new place. */
+    /**
+     * Moves a copy to the directory that no earlier release deletes, unless it is there already. Returns its place
+     * afterwards.
+     */
     String retain(String place);
 
     /**
      * Makes a copy the present data, in three atomic steps: the copy gets a new record, the present data is retained
-     * under the id of that record, and the copy takes its place. A request of {@code recover} stays pending, unless the
-     * process ends in between.
+     * under the id of that record, and the copy takes its place. A pending request of {@code quoratectl recover} is
+     * carried over, unless the process ends between these steps.
      */
     void bringBack(String place, Bytes record);
 

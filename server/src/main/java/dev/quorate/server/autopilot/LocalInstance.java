@@ -29,7 +29,7 @@ final class LocalInstance {
         seeds = config.seeds();
     }
 
-    /** Returns the record; null while the ids are only in a log that was written without the autopilot. */
+    /** Returns the record; null if the data was written without the autopilot, and its ids are not recorded yet. */
     @Nullable
     Instance stored() {
         return instance;
@@ -51,7 +51,10 @@ final class LocalInstance {
         return now != null && !IdentityDecision.areSame(now.self().peerUrls(), peerUrls());
     }
 
-    /** Returns whether {@code force-new-cluster} is new at this start, and has neither acted nor been dropped. */
+    /**
+     * Returns whether {@code force-new-cluster} is pending: it was not set at the last start, and has been neither
+     * carried out nor refused.
+     */
     boolean isForcing() {
         return forcing;
     }
@@ -60,12 +63,15 @@ final class LocalInstance {
         forcing = pending;
     }
 
-    /** Takes over a record that is on the disk already. */
+    /** Sets the record in memory, for a caller that has already written it to disk or read it from there. */
     void setStored(@Nullable Instance record) {
         instance = record;
     }
 
-    /** Writes the next record. It also notes whether {@code force-new-cluster} is set and has had its chance to act. */
+    /**
+     * Writes the next record. If {@code force-new-cluster} is set and no longer pending, the record notes that, so that
+     * the flag does not act at the next start.
+     */
     synchronized void write(Instance record) {
         Instance next = record.withForceSeen(config.cluster().forceNew() && !forcing);
         store.write(next.encode());
@@ -84,7 +90,8 @@ final class LocalInstance {
     }
 
     /**
-     * Copies the forks of another member of this cluster. This one lacks them if it has joined without the autopilot.
+     * Copies the forks from the history of another member of this cluster. This instance lacks them if it has joined
+     * without the autopilot.
      */
     synchronized void learnForks(History known) {
         if (known.forks().size() > now().history().forks().size()) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class MemberAutopilot {
     private static final int ELECTIONS_UNTIL_SETTLED = 5; // without a leader; see JoinDecision.withoutLeader
-    private static final int ELECTIONS_BETWEEN_CHECKS = 5; // of the data that is kept
+    private static final int ELECTIONS_BETWEEN_CHECKS = 5; // of the copies that were set aside
     private static final int TICKS_PER_ELECTION = 4;
 
     private final LocalInstance self;
@@ -76,7 +76,7 @@ public final class MemberAutopilot {
     }
 
     /**
-     * Starts the work in the background, and publishes the member. Called after the member has joined its log.
+     * Starts the work in the background, and publishes the member. Called after the member has started Raft.
      *
      * @return completes when the member has caught up and, if it is a seed, votes
      */
@@ -182,8 +182,8 @@ public final class MemberAutopilot {
     }
 
     /**
-     * Returns whether this seed was a learner until its list of seeds changed. It is promoted only when all seeds have
-     * the new list, so it must be ready without a vote, or a rolling update would stall.
+     * Returns whether this seed was a learner until its list of seeds changed. Such a seed is promoted only when all
+     * seeds have the new list. It must therefore report ready before it votes, or a rolling update would stall.
      */
     private boolean wasLearner() {
         return !own.agreedSeeds().isEmpty()
@@ -230,7 +230,10 @@ public final class MemberAutopilot {
         }
     }
 
-    /** Copies are deleted only once this member has caught up and, if it is a seed, votes. */
+    /**
+     * Deletes or retains old copies in the background. None is deleted until this member has caught up and, if it is a
+     * seed, votes.
+     */
     private void settleOldData() {
         keepsOldData = false; // until the task has ended
         boolean isStuck = isSettled();

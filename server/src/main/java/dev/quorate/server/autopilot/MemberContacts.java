@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a leader has heard from its members in one term. Not thread-safe. */
+/** Tracks, for one term, when the leader last heard from each member and when each last lagged. Not thread-safe. */
 final class MemberContacts {
     final long term;
     private final long leaderId;

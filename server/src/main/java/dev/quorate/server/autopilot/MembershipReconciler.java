@@ -49,7 +49,7 @@ final class MembershipReconciler {
 
     // Guarded by this.
     private final Map<Long, Applicant> applicants = new TreeMap<>();
-    private final Set<String> reported = new HashSet<>(); // seeds that have reported the list of this instance
+    private final Set<String> reported = new HashSet<>(); // instances that have reported the same seeds as ours
     private boolean agreedElsewhere;
     private @Nullable AutopilotDecision view;
     private Optional<String> hindrance = Optional.empty(); // why the leader changes nothing at all
@@ -80,8 +80,8 @@ final class MembershipReconciler {
     }
 
     /**
-     * Takes note of an instance that has the same settings, and belongs to this cluster or to none. Returns why the
-     * leader does not admit it yet.
+     * Records a report from an instance that has the same settings, and belongs to this cluster or to none. If that
+     * instance asks to join, returns why the leader does not admit it yet.
      */
     synchronized Obstacle heard(Instance other) {
         reported.add(other.name());
@@ -159,8 +159,8 @@ final class MembershipReconciler {
         boolean paused = last != null && (!agreed || !last.refusals().isEmpty());
         // The leader asks the seeds before each change, since one of them may have turned the autopilot off.
         boolean due = !fresh && (last == null || paused || action.isPresent());
-        // It also keeps asking while a voter is missing. That shows when a new seed has applied its log. It also tells
-        // a wiped seed that this cluster exists, even if that seed has only itself in its list.
+        // The leader also keeps asking while a voter is missing. The answers show when a new seed has applied its log.
+        // The calls tell a wiped seed that this cluster exists, even if that seed lists only itself as a seed.
         boolean lacksVoters = decision.peers().stream()
                         .filter(peer -> peer.inContact() && !peer.member().learner())
                         .count()

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The problems of the autopilot: what it waits for, and the states that only an operator can end. They are a source of
- * the member's {@link ProblemList}, which calls back to log each of them once. Thread-safe.
+ * Holds the problems of the autopilot: what it waits for, and the states that only an operator can end. The member's
+ * {@link ProblemList} polls these problems, and calls this class back to log each of them once. Thread-safe.
  */
 final class Notices implements ProblemList.Journal {
     private static final Logger LOG = Logs.of(Notices.class);
@@ -31,7 +31,7 @@ final class Notices implements ProblemList.Journal {
     private static final long LOG_MILLIS = 10_000;
     private static final int WAIT_ELECTIONS = 3; // a shorter wait is normal
     private static final int EXPIRY_ELECTIONS = 15;
-    private static final int COUNT_MAX = 64; // the subjects are names from the network
+    private static final int COUNT_MAX = 64; // bounds the memory, since callers choose the names in the problems
 
     private final LocalInstance self;
     private final Metrics metrics;

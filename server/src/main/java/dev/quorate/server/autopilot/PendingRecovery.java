@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class PendingRecovery {
     private final Trigger trigger;
     private final @Nullable SurvivorLog log;
-    private final @Nullable IntactCopy copy; // stands in for the log
+    private final @Nullable IntactCopy copy; // used instead of the log in place
     private final Position end;
     private final boolean exports;
     private final Autopilot.Parts parts;
     private final LocalInstance self;
-    private final SortedMap<String, Report> others = new TreeMap<>(); // an instance counts even if it falls silent
+    // The latest report of each instance. A report is kept even if its sender stops answering.
+    private final SortedMap<String, Report> others = new TreeMap<>();
 
     private PendingRecovery(
             Trigger trigger, Autopilot.Parts parts, @Nullable SurvivorLog log, @Nullable IntactCopy copy) {
@@ -46,7 +47,8 @@ final class PendingRecovery {
      * Checks the data, and reads the log. Returns null after refusing a request of {@code quoratectl recover} for which
      * the data does not suffice.
      *
-     * @throws AutopilotException if it does not suffice for {@code force-new-cluster}; nothing was written then
+     * @throws AutopilotException if the data does not suffice for {@code force-new-cluster}; nothing has been written
+     *     then
      */
     static @Nullable PendingRecovery begin(Trigger trigger, Autopilot.Parts parts, boolean hasFormat) {
         LocalInstance self = parts.self();
@@ -106,7 +108,7 @@ final class PendingRecovery {
         store.requests().respond(requestOf(decision.trigger()), state, text);
     }
 
-    /** Returns null if a copy stands in for the log. */
+    /** Returns the log in place; null if the recovery uses an {@link IntactCopy} instead. */
     @Nullable
     SurvivorLog log() {
         return log;
@@ -121,7 +123,9 @@ final class PendingRecovery {
         return trigger != Trigger.CHECK && !exports;
     }
 
-    /** Acts or refuses, and returns true; or returns false if it needs another round. */
+    /**
+     * Carries out or refuses the recovery, and returns true. Returns false if another round of calls is needed first.
+     */
     boolean decide(Survey survey, boolean hasListened) {
         Steps steps = parts.steps();
         others.putAll(parts.calls().reports(survey));

@@ -110,10 +110,12 @@ final class RepairSteps {
             List<History.Fork> forks = self.now().history().forks();
             long certain = Math.max(whole.applied(), forks.get(forks.size() - 1).commitIndex());
             apply(engine, whole, whole.applied(), certain);
-            // The old cluster may have committed other writes in place of the later entries, with the same revisions.
+            // The entries after the commit index may be uncommitted. The old cluster may have given their revisions to
+            // other writes, so those revisions are recorded as skipped.
             steps.skipRevisions(revisionOf(engine), nextRevision(engine));
             apply(engine, whole, certain, whole.lastIndex());
-            // This deletes the request while the record still names the repair, so the request cannot act twice.
+            // Responding deletes the request. That happens while the record still names the repair, so the request
+            // cannot start a second recovery.
             respond(State.WORKING, "raising the revision");
             return startHistory(
                     engine,
@@ -175,12 +177,14 @@ final class RepairSteps {
                         engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
             }
             WriteBatch batch = new WriteBatch();
-            // The former members are kept as removed ones. That shows which later backups descend from this snapshot.
+            // Mark the members of the snapshot as removed. Their ids show which later backups descend from this
+            // snapshot.
             for (long former : known.content().memberIds()) {
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
                 batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
             }
-            // The old cluster may have added an empty seed that never learned of it. That seed founds with the same id.
+            // A founder's id may be in the snapshot: the old cluster may have added an empty seed that never learned of
+            // its addition, and so still has that id. Such a founder must not stay marked as removed.
             for (Member founder : own.members()) {
                 batch.delete(Buckets.MEMBERS_REMOVED, MemberRecords.key(founder.id()));
                 batch.put(Buckets.MEMBERS, MemberRecords.key(founder.id()), MemberRecords.encode(founder));
@@ -283,8 +287,9 @@ final class RepairSteps {
     }
 
     /**
-     * Returns the time in microseconds. No cluster writes that fast, so this is above each revision that a client has
-     * seen, also of an earlier restore of the same snapshot. It stays below 2^53 until the year 2255.
+     * Returns the revision to continue at, which is normally the current time in microseconds. No cluster makes a
+     * million revisions per second, so this exceeds every revision that a client has seen, even after an earlier
+     * restore of the same snapshot. It stays below 2^53 until the year 2255.
      */
     private long nextRevision(StorageEngine engine) {
         long current = revisionOf(engine);

@@ -24,9 +24,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes and serves the one call between instances, and remembers who has called. Thread-safe. */
+/**
+ * Makes and serves the call by which instances exchange their {@link Report}, and remembers the callers. Thread-safe.
+ */
 final class SeedCalls {
-    private static final int REPORT_ELECTIONS = 5; // for this long, a call counts as the state of its sender
+    private static final int REPORT_ELECTIONS = 5; // how long a caller's report is taken as current
     private static final int CALLERS_MAX = 256;
 
     private final LocalInstance self;
@@ -54,7 +56,10 @@ final class SeedCalls {
         survey(List.of(), then);
     }
 
-    /** Also asks URLs that belong to no seed. An answer from there is remembered like a call from that instance. */
+    /**
+     * Asks the other seeds, and also further URLs. An answer from such a URL is remembered as if that instance had
+     * called.
+     */
     void survey(List<String> further, Consumer<Survey> then) {
         Bytes request = state.get()
                 .asRequest(self.seeds().toString(), self.config().cluster().token())

@@ -271,7 +271,7 @@ final class Sentences {
 
     // ---------------------------------------------------------------- bootstrap
 
-    /** Returns what an empty seed objects to a bootstrap; empty if it has no objection. */
+    /** Returns why an empty seed objects to a bootstrap; empty if it has no objection. */
     static String objection(KnownData known) {
         if (known.callerWithData().isPresent()) {
             return "is called by " + known.callerWithData().orElseThrow().name() + ", which has data";

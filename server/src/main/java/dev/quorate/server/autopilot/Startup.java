@@ -38,11 +38,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time before Raft starts, in which an instance bootstraps a cluster, asks to join one, or is recovered.
+ * Runs the phase before Raft starts, in which an instance bootstraps a cluster, asks to join one, or is recovered.
  *
  * <p>It works in rounds: ask the seeds, decide, and let {@link Steps} carry the decision out. The process may end at
  * any point, and the next start goes on from the record. The rounds run on the starting thread; only {@link #answer}
- * and {@link #state} are also called by others.
+ * and {@link #state} are also called by other threads.
  */
 final class Startup implements AutoCloseable {
     /** An instance without a leader calls the seeds once per election timeout, and a call may take two. */
@@ -69,8 +69,9 @@ final class Startup implements AutoCloseable {
     private boolean toldFounderEmpty; // during this round; guarded by this
     private volatile KnownData knownFiles = NO_FILES;
     private volatile @Nullable PendingRecovery recovery;
-    private volatile @Nullable Position logEnd; // what this instance reports; null until a recovery makes it matter
-    private boolean hasReadLog; // false if logEnd only stands for a log that is corrupt or missing
+    // The end of the log, as reported to other instances; null until a recovery requires it.
+    private volatile @Nullable Position logEnd;
+    private boolean hasReadLog; // false if logEnd is a placeholder for a corrupt or missing log
 
     Startup(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
         this.parts = parts;
@@ -348,7 +349,7 @@ final class Startup implements AutoCloseable {
         }
     }
 
-    /** Adds to the report of an empty instance which data a bootstrap would have to include. */
+    /** If this instance is empty, adds to its report the data that a bootstrap would have to include. */
     private Report withKnownData(Report own) {
         if (own.instance().stage() != Stage.EMPTY) {
             return own;

@@ -118,7 +118,10 @@ final class Steps {
         }
     }
 
-    /** Follows a change of the peer URLs. Returns false if it must not; the startup then asks the seeds, and exits. */
+    /**
+     * Adapts the record to changed peer URLs. Returns false if the change is not allowed, in which case the startup
+     * asks the seeds before it exits.
+     */
     private boolean move(Instance old) {
         SurvivorLog log = old.stage() == Stage.MEMBER ? store.readLog() : null;
         Map<Long, List<String>> logged = log == null ? Map.of() : log.peerUrls();
@@ -143,8 +146,8 @@ final class Steps {
     }
 
     /**
-     * Asks the peers for the URLs of this member. After a {@code member update}, the leader calls the new URL at once,
-     * so that entry may not have reached this member's log.
+     * Asks the peers which URLs they have for this member. After a {@code member update}, the leader switches to the
+     * new URL at once, so the entry with the update may never have reached this member's log.
      */
     private List<List<String>> urlsAtPeers(Instance old, Collection<List<String>> logged) {
         Set<String> peers = new LinkedHashSet<>();
@@ -167,7 +170,7 @@ final class Steps {
     /**
      * Records the ids of the log. The record lacks them if the log was written without the autopilot.
      *
-     * @param row this member according to its store; null if it is not there yet
+     * @param row this member's row in the member list of its store; null if the store has none yet
      * @throws AutopilotException if the directory belongs to another instance
      */
     void adopt(long memberId, long clusterId, @Nullable Member row) {
@@ -214,8 +217,8 @@ final class Steps {
     /**
      * Enters the cluster of a member that lists this instance.
      *
-     * @param logEnd the last write in the old log, if a recovery lies between that log and the cluster. Without it, no
-     *     deletion can be proved safe after a recovery
+     * @param logEnd the last write in the old log, if the cluster has been recovered since that log was written. If it
+     *     is null after a recovery, the old data is never deleted
      */
     void join(Instance member, @Nullable Position logEnd) {
         setAside(logEnd);
@@ -264,7 +267,8 @@ final class Steps {
 
     /** Marks the data as corrupt, if the member can be replaced. Returns the failure to report. */
     Throwable afterChecksumFailure(Throwable cause) {
-        Optional<String> earlier = corruptCopy(); // before the lock, which a repair takes while it holds the store
+        // Read before taking the lock, to avoid a deadlock: a repair takes that lock while it holds the store.
+        Optional<String> earlier = corruptCopy();
         synchronized (self) {
             Instance own = self.stored();
             if (own == null) {
@@ -371,7 +375,10 @@ final class Steps {
         self.write(self.now().with(self.now().history().skipping(last, next)));
     }
 
-    /** Ends a repair with a log that begins at the store. */
+    /**
+     * Ends a repair: replaces the WAL by a log that begins at the store's applied index, and clears the repair in the
+     * record.
+     */
     void restartLog(SurvivorLog log) {
         Instance next = self.now().with(Repair.NONE);
         store.replaceLog(next.encode(), log, log.log());

@@ -49,7 +49,7 @@ public record BootstrapDecision(
     /**
      * The data that one empty seed knows of.
      *
-     * @param callers the instances that have called it recently, and the seed itself
+     * @param callers the seed itself, and the instances that have called it recently
      * @param backup describes a backup in its backup directory, if it has no {@code initial-snapshot}
      * @param unread whether it has {@code initial-snapshot}, but has not read those files yet
      * @param files the files that it has read for {@code initial-snapshot}
@@ -111,8 +111,8 @@ public record BootstrapDecision(
     }
 
     /**
-     * Returns the path in a seed's {@code initial-snapshot} if that setting is certainly wrong: the path does not
-     * exist, and no other seed has, or may have, a file of that name.
+     * Returns the path in this seed's {@code initial-snapshot} if that setting is certainly wrong. That is so if the
+     * path does not exist here, and no other seed has, or may have, the file that its own setting names.
      */
     public static Optional<KnownSnapshot> wrongPath(Obstacle own, Survey survey) {
         boolean elsewhere = anyObjects(survey.answers(), Obstacle.Kind.BLOCKED)

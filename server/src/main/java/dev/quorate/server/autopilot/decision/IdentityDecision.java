@@ -19,8 +19,8 @@ import org.apiguardian.api.API;
 /**
  * Decides whether an instance keeps its member id after its peer URLs have changed, or a checksum has failed.
  *
- * <p>A member id stands for the votes and entries in one directory. An instance that cannot vouch for them gives the id
- * up. That changes only its record, and leaves its data in place.
+ * <p>Raft relies on each member to remember its votes and log entries. An instance that cannot guarantee this gives up
+ * its member id. That changes only its record, and leaves its data in place.
  */
 @API(status = API.Status.INTERNAL)
 public enum IdentityDecision {
@@ -28,7 +28,10 @@ public enum IdentityDecision {
     KEEP,
     /** The instance draws a new id, and asks to join. */
     GIVE_UP,
-    /** The instance exits, and changes nothing. After a move, {@code quoratectl recover} can still continue it. */
+    /**
+     * The instance exits, and changes nothing. If its peer URLs have changed, {@code quoratectl recover} can still use
+     * its data.
+     */
     STOP;
 
     /**
@@ -78,12 +81,14 @@ public enum IdentityDecision {
     }
 
     /**
-     * Returns whether a seed takes its former id back, after a full check has found its marked data intact.
+     * Returns whether a seed takes its former id back, after a full check has found that the data which was marked as
+     * corrupt is intact.
      *
-     * <p>For Raft, that is a restart. But an operator who took this seed for lost may have recovered another one, and
-     * returning seeds must not form a second quorum beside it. So every other seed has to answer, and has to show that
-     * it is not that survivor. An empty seed shows nothing, since it may be the survivor after a wipe. In any doubt the
-     * step is left to {@code quoratectl recover}. If the cluster has a leader, the seed is replaced as usual.
+     * <p>For Raft, taking the id back is an ordinary restart. But an operator may meanwhile have recovered the cluster
+     * from another seed, and returning seeds must not form a second quorum beside that cluster. So every other seed has
+     * to answer, and has to show that it was not recovered. An empty seed cannot show that, since it may have been
+     * recovered and then wiped. In any doubt, the decision is left to {@code quoratectl recover}. If the cluster has a
+     * leader, the seed is replaced as usual.
      *
      * @param callers the latest request of each instance that has called recently
      */
@@ -112,11 +117,12 @@ public enum IdentityDecision {
 
     /**
      * Returns the history of an instance that has no record. If it was interrupted after it had set its data aside, it
-     * takes the history of that data, so that it never answers "empty".
+     * takes the history of that data. It must not report that it is empty, since that could allow a bootstrap.
      */
     public static History withoutRecord(Collection<Instance> copies) {
-        // A rejoining instance has given up its id before it sets its data aside. A copy that still has the record of a
-        // member is only the log that made way for an export, so it counts last.
+        // A rejoining instance gives up its id before it sets its data aside, so such a copy is not in the stage
+        // MEMBER. A copy in that stage was only moved away to make room for an export, and is used only if there is no
+        // other.
         boolean onlyMembers = copies.stream().allMatch(copy -> copy.stage() == Stage.MEMBER);
         return copies.stream()
                 .filter(copy -> onlyMembers || copy.stage() != Stage.MEMBER)

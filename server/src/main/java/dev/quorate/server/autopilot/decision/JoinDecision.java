@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when an instance bootstraps a cluster, joins one, or leaves its own (ADR 0041).
  *
- * <p>A cluster is bootstrapped only by {@link Action#FOUND}. That needs every seed, not a majority: the data directory
- * of a single seed is enough to prevent a second cluster.
+ * <p>A cluster is bootstrapped only by {@link Action#FOUND}. That needs every seed to be empty, not only a majority, so
+ * a single seed with data prevents a second cluster.
  *
- * <p>Old data is set aside only by {@link Action#JOIN}, {@link Action#FOUND} and {@link Action#FOLLOW}. The last two
- * meet only data that was exported to a snapshot before. No action here deletes anything.
+ * <p>Old data is set aside only by {@link Action#JOIN}, {@link Action#FOUND} and {@link Action#FOLLOW}. With the last
+ * two, any old data has already been exported to a snapshot. No action here deletes anything.
  *
  * @param own the record of this instance, with the end of its log if a seed reports a recovery
  * @param survey the answers of this round
@@ -62,7 +62,8 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
      * Decides for an instance that has not started Raft, and is not a member.
      *
      * @param hasListened whether its peer port has been open long enough for each running learner to call
-     * @param toldFounderEmpty whether it has answered the first seed during this round, while that seed was empty
+     * @param toldFounderEmpty whether the first seed has called this instance during this round, and was empty at that
+     *     time
      */
     public Result next(Memory memory, BootstrapDecision bootstrap, boolean hasListened, boolean toldFounderEmpty) {
         if (!survey.inUnrelatedClusters(own).isEmpty()) {
@@ -81,7 +82,9 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
         } else if (listing.stage() != Stage.FOUNDING) {
             return new Result(Action.JOIN, listing);
         }
-        // The first seed may have been wiped after it had sent that list. It would now rely on our answer "empty".
+        // The first seed has called as an empty instance, so it may have been wiped after it founded the listed
+        // cluster. It may now found another cluster, relying on this instance's answer that it is empty. Following the
+        // earlier founding would make that answer false, so wait for the next round.
         return toldFounderEmpty ? only(Action.WAIT) : new Result(Action.FOLLOW, listing);
     }
 
@@ -98,8 +101,8 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
     /**
      * Decides for a running member that has no leader.
      *
-     * @param settled whether it has had no leader for several election timeouts. Before that, the seeds may just be
-     *     electing one, and a single seed with a wrong volume must not stop them
+     * @param settled whether it has had no leader for several election timeouts. Until then, the seeds may just be
+     *     electing a leader, and one seed that has another cluster's data must not make them exit
      */
     public Action withoutLeader(boolean settled) {
         Action departure = departure();
@@ -115,8 +118,9 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
     }
 
     /**
-     * Only the first seed founds. It needs two rounds in which the same seeds were empty: between those rounds all were
-     * empty at the same moment, so none of them can still pass on an earlier founding.
+     * Returns whether this instance may found a cluster, which only the first seed by name does. It needs two rounds in
+     * which all seeds were empty and had the same ids. That proves that all were empty at one moment between the
+     * rounds, so no seed still holds an earlier founding.
      */
     private boolean mayFound(Memory memory, BootstrapDecision bootstrap, boolean hasListened) {
         return seeds.members().firstKey().equals(own.name())
@@ -127,15 +131,19 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
     }
 
     /**
-     * A founder starts Raft only when no other founder can answer "empty" any more. Otherwise it could acknowledge
-     * writes and be wiped, and the answer of the slow founder would then allow a second cluster.
+     * A founder starts Raft only when no other founder can answer "empty" any more. Otherwise the started founders
+     * could acknowledge writes and then be wiped. Together with a slow founder that is still empty, they would then
+     * bootstrap a second cluster.
      */
     private boolean isFoundingConfirmed(Memory memory) {
         return confirmed(memory).size() >= own.members().size() - 1
                 || survey.instances().anyMatch(seed -> seed.stage() == Stage.MEMBER);
     }
 
-    /** A founder counts once it has stored the new cluster, or has lost its directory and answers with another id. */
+    /**
+     * Returns the founders that can no longer report as empty under their founding id: each has stored the new cluster,
+     * or has lost its directory and answers with another id.
+     */
     private Set<String> confirmed(Memory earlier) {
         Set<String> names = new HashSet<>(earlier.confirmed());
         if (own.stage() == Stage.FOUNDING) {

@@ -129,13 +129,15 @@ public record RecoveryDecision(
         return !isSeed || log.isRemoved(log.lastIndex()) || !isWhole(log);
     }
 
-    /** Returns whether a log has come as far as the entry that adds its own member. */
+    /** Returns whether a log reaches the entry that adds its own member to the cluster. */
     private static boolean isWhole(SurvivorLog log) {
         ConfState members = log.membersAt(log.lastIndex());
         return members.voters().contains(log.memberId()) || members.learners().contains(log.memberId());
     }
 
-    /** Returns the URLs of the voters in a log that the list of seeds lacks, as during a change of that list. */
+    /**
+     * Returns the URLs of voters that are in the log, but not in the list of seeds. They exist while that list changes.
+     */
     public static List<String> unlistedUrls(SurvivorLog log, InitialCluster seeds) {
         Map<Long, List<String>> urls = log.peerUrls();
         return log.membersAt(log.lastIndex()).voters().stream()
@@ -148,8 +150,9 @@ public record RecoveryDecision(
     /**
      * Decides for a survivor that has not started Raft.
      *
-     * @param log null if a copy stands in for it
-     * @param hasMoved whether its peer URLs have changed without its cluster, so that it cannot be part of a quorum
+     * @param log the survivor's log; null if the recovery uses an {@link IntactCopy} instead
+     * @param hasMoved whether its peer URLs have changed without a {@code member update}, so that it cannot be part of
+     *     a quorum
      * @param hasListened whether its peer port has been open long enough for each running learner to call
      */
     public Result beforeRaft(@Nullable SurvivorLog log, int seedCount, boolean hasMoved, boolean hasListened) {
@@ -226,12 +229,14 @@ public record RecoveryDecision(
     }
 
     /**
-     * Refuses if a majority of the voters is reachable, since they can elect a leader. A change of the membership that
-     * may be uncommitted counts against that majority, so that a cluster which is stuck in such a change can recover.
+     * Refuses if a majority of the voters is reachable, since they can elect a leader. If a membership change may be
+     * uncommitted, the voters before and after it all count towards the size of the cluster. That makes a refusal less
+     * likely, so a cluster that is stuck in such a change can be recovered.
      */
     private Optional<Refusal> ofMajority(SurvivorLog log, int seedCount, boolean hasMoved) {
         Set<Long> committed = new HashSet<>(log.membersAt(log.commitIndex()).voters());
-        if (own.founder() && log.commitIndex() < own.members().size()) { // a crash has torn the entries of the founders
+        // After a crash, the log may lack some of the entries that add the founders.
+        if (own.founder() && log.commitIndex() < own.members().size()) {
             own.members().forEach(founder -> committed.add(founder.id()));
         }
         List<Long> latest = log.membersAt(log.lastIndex()).voters();

@@ -68,7 +68,10 @@ public enum WaitDecision {
         return !one.instance().hasData() || Position.START.equals(one.latestEnd());
     }
 
-    /** Returns whether there is no leader, and a restart could find data intact that was corrupt at the last check. */
+    /**
+     * Returns whether to advise another check of corrupt data: no seed has a leader, and a seed's data has failed its
+     * last check. A restart checks that data again, and may find it intact.
+     */
     public static boolean advisesCheck(Report own, Survey survey) {
         return survey.withLeader().findAny().isEmpty()
                 && withOwn(own, survey).anyMatch(one -> one.instance().isMarkedCorrupt() && one.latestEnd() == null);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record History(
         long clusterId, List<Fork> forks, @Nullable Position end, long formerId) {
     /**
-     * The point at which a forced recovery has left a history.
+     * The point in the old cluster's log at which a forced recovery has branched off.
      *
      * @param clusterId the cluster id before the recovery
      * @param commitIndex the entries up to here were known to be committed
@@ -49,7 +49,9 @@ public record History(
             return other.index() <= commitIndex || (other.term() == end.term() && other.index() <= end.index());
         }
 
-        /** The end of a log is stored in this encoding too, with only the position set. */
+        /**
+         * Encodes this fork. {@link History#end} is stored in the same format, as a fork with only the position set.
+         */
         Bytes encode() {
             return new ProtoWriter()
                     .varint(1, clusterId)
@@ -111,7 +113,9 @@ public record History(
         return forks.stream().anyMatch(fork -> fork.lastRevision < revision && revision < fork.nextRevision);
     }
 
-    /** Returns the fork at which this history has left an older one; empty if it does not descend from that. */
+    /**
+     * Returns the fork at which this history has branched off an older one; empty if it does not descend from that one.
+     */
     public Optional<Fork> forkFrom(History older) {
         return forks.stream()
                 .filter(fork -> fork.clusterId == older.clusterId && !older.forks.contains(fork))

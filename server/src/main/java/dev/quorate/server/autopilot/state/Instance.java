@@ -48,7 +48,7 @@ public record Instance(
         String agreedSeeds,
         boolean forceSeen,
         Repair repair) {
-    /** How far an instance has come. The ordinals are stored, so the order must not change. */
+    /** The stages on the way into a cluster. The ordinals are stored, so the order must not change. */
     public enum Stage {
         /** The instance belongs to no cluster. */
         EMPTY,

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /**
- * The reason that an instance gives why its caller may not join or bootstrap a cluster. Immutable.
+ * The reason why a caller may not join or bootstrap a cluster, as given by the instance that it has called. Immutable.
  *
  * @param text the reason for people. Earlier releases do not know the kind, and wait whenever there is a text
  * @param snapshots the files that a bootstrap must include; empty unless the kind is {@code SNAPSHOTS}
@@ -36,7 +36,10 @@ public record Obstacle(Kind kind, String text, List<KnownSnapshot> snapshots) {
         return new Obstacle(Kind.BLOCKED, text, List.of());
     }
 
-    /** An earlier release sends no kind, and a later one may send an unknown kind. Their objections count too. */
+    /**
+     * Decodes an obstacle. An earlier release sends no kind, and a later one may send an unknown kind. Such an obstacle
+     * must still block the caller.
+     */
     static Obstacle decode(long number, String text, List<KnownSnapshot> snapshots) {
         if (number > 0 && number < Kind.values().length) {
             return new Obstacle(Kind.values()[(int) number], text, snapshots);

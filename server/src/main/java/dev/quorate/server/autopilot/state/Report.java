@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request and the response of the one call between instances. Immutable.
+ * The message that instances exchange, both as the request and as the response of their call. Immutable.
  *
  * @param instance the record of the sender
  * @param seeds the sender's initial cluster; only in a request
@@ -64,7 +64,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
     }
 
     /**
-     * Returns this report without its leader, if that leader itself reports that it has stepped down. A learner never
+     * Returns this report, but with no leader if the leader that it names reports having stepped down. A learner never
      * campaigns, so it would go on reporting such a leader.
      */
     public Report checkedAgainst(Collection<Report> others) {
@@ -94,7 +94,10 @@ public record Report(Instance instance, Status status, String seeds, String toke
         return own.clusterId() != theirs.clusterId() && instance.hasData() && other.instance.hasData();
     }
 
-    /** Returns whether the sender cannot join a recovery of its history, since it has a leader or later writes. */
+    /**
+     * Returns whether the sender cannot join a cluster that was recovered from its history, because the sender has a
+     * leader, or has writes that the recovery lacks.
+     */
     private boolean isBarredFrom(History newer) {
         History own = instance.history();
         // A member with the same cluster id is part of that recovery. It lacks the fork if it was added by hand.

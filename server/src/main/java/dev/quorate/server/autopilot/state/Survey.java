@@ -36,7 +36,7 @@ public record Survey(
         return answers.values().stream().anyMatch(Report::removed);
     }
 
-    /** Returns whether a seed belongs to a forced recovery that has left a history. */
+    /** Returns whether any seed belongs to a cluster that a forced recovery has branched off the given history. */
     public boolean reportsForkOf(History own) {
         return instances().anyMatch(seed -> seed.history().forkFrom(own).isPresent());
     }
@@ -48,7 +48,10 @@ public record Survey(
                 .map(Report::instance);
     }
 
-    /** Returns the instances that have a cluster, the asking one included, if those clusters are unrelated. */
+    /**
+     * If the seeds and the asking instance belong to unrelated clusters, returns all of them that belong to a cluster.
+     * Otherwise returns an empty list.
+     */
     public List<Instance> inUnrelatedClusters(Instance asking) {
         List<Instance> holders = Stream.concat(Stream.of(asking), instances())
                 .filter(instance -> instance.clusterId() != 0)
