@@ -265,7 +265,7 @@ final class AutopilotOperator {
     Backup backupAt(Path file) {
         return known.stream()
                 .filter(backup -> backup.file().equals(file))
-                .findFirst()
+                .reduce((earlier, later) -> later) // a later export may get the name of a deleted one
                 .orElseThrow();
     }
 
