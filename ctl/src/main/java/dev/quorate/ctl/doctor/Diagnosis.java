@@ -124,8 +124,8 @@ final class Diagnosis {
                         source.id(),
                         source,
                         (old, next) -> old.gaps().size() <= next.gaps().size() ? old : next);
-                // The instance has no member id yet, since it waits for its cluster.
             } else if (speaks && source.isMetricsPort()) {
+                // The instance has no member id yet, since it waits for its cluster.
                 MemberChecks.of(source, now).forEach(one -> findings.problem(source.address(), one));
             }
             if (status != null && !source.members().isEmpty() && status.raftAppliedIndex() > newest) {
@@ -234,8 +234,8 @@ final class Diagnosis {
         }
         if (!survey.anyMetrics(page -> page.value("quorate_backup_overdue") >= 0)) {
             findings.unchecked(Check.BACKUP, name, "it reports no scheduled backups");
-            // Only the leader writes backups, so only its metrics show whether one is overdue.
         } else if (!survey.anyMetrics(page -> page.value("etcd_server_is_leader") == 1)) {
+            // Only the leader writes backups, so only its metrics show whether one is overdue.
             findings.unchecked(Check.BACKUP, name, "no leader has answered");
         } else if (metrics.named("quorate_backup_overdue").isEmpty() && metrics.value("etcd_server_is_leader") == 1) {
             findings.problem(name, ProblemCode.BACKUP_OVERDUE.of("it leads, but reports no scheduled backups"));

@@ -128,7 +128,7 @@ final class Examination {
         var current = read.thenCombine(surveyed, (list, all) -> cluster.join())
                 .thenCompose(service -> service.memberList(status.join().leader() != 0))
                 .thenCompose(list -> remote.join().maintenance().status());
-        // a single member has no peer to compare with
+        // A single member has no peer to compare with, so it is not asked for a hash.
         var hash = current.thenCompose(answer -> members.join().size() == 1
                 ? CompletableFuture.completedFuture(null)
                 : hash(answer.header(), remote.join()));
