@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# The clusters, disasters and checks around the commands of docs/operators/disaster-recovery.md. dev/release/operations reads this file,
-# and calls each function where a comment of the page names it.
+# The clusters, disasters and checks around the commands of docs/operators/disaster-recovery.md and manual-recovery.md.
+# dev/release/operations reads this file, and calls each function where a comment of a page names it.
 
 election_millis=${ELECTION_MILLIS:-400} # raise it on a busy machine
 pid=()
@@ -51,10 +51,10 @@ END
   await 1 2 3
   put blue
   ETCDCTL_ENDPOINTS=http://127.0.0.11:23790 quoratectl snapshot save backup.db
-  write_after_backup
+  put red
 }
 
-write_after_backup() { put red; }
+expect_latest() { expect red 1 2 3; }
 expect_backup() { expect blue 1 2 3; }
 
 corrupt_m3() {
@@ -88,6 +88,7 @@ turn_autopilot_off() {
 stop_majority() {
   stop 2; stop 3
   request 1 livez
+  request 1 metrics -o metrics.txt
   [[ $(curl -s -o /dev/null -w '%{http_code}' http://127.0.0.11:23790/readyz) == 503 ]]
 }
 
