@@ -70,7 +70,7 @@ class ReadAheadTest {
     void givesTheSameResponsesWhereverTheEngineStops(int cacheBytes) {
         fill(20);
         MvccStore store = readingAhead(count -> random.nextBoolean() ? count : random.nextInt(count + 1));
-        store.cacheRecords(new MemoryShare(2L * cacheBytes));
+        store.cacheRecords(new MemoryShare(cacheBytes), cacheBytes);
         for (int i = 0; i < 200; i++) {
             RangeRequest request = request(
                     random.nextBoolean() ? 0 : random.nextInt(KEYS),

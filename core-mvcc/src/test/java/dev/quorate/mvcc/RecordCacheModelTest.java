@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store with a cache gives the responses of one without, also those that it has given earlier, within its memory. */
@@ -52,7 +53,7 @@ class RecordCacheModelTest {
     @ValueSource(ints = {512 << 10, 8 << 20})
     void agreesUnderUpdatesDeletionsCompactionsAndReceivedSnapshots(int bytes) {
         MemoryShare share = new MemoryShare(2L * bytes);
-        cached.store.cacheRecords(share);
+        cached.store.cacheRecords(share, bytes);
         IdentityHashMap<RangeResponse, Bytes> held = new IdentityHashMap<>();
         for (int step = 0; step < 3000; step++) {
             long oldest = Math.max(1, plain.store.compactRevision());
@@ -107,6 +108,22 @@ class RecordCacheModelTest {
         for (StoreFixture member : List.of(cached, plain)) {
             member.store.writer().replace(() -> member.write(batch));
         }
+    }
+
+    /** The records share one array, so the test needs little memory. */
+    @ParameterizedTest
+    @CsvSource({"0, 700", "100, 400", "600, 600"})
+    void fillsWhatTheEngineAndTheAuditLogLeaveOfTheShare(long engineMebibytes, long usedMebibytes) {
+        MemoryShare share = new MemoryShare(800 << 20);
+        share.take(engineMebibytes << 20);
+        cached.store.cacheRecords(share);
+
+        Bytes record = Bytes.wrap(new byte[1 << 20]);
+        for (int main = 1; main <= 1000; main++) {
+            cached.store.cache().inherit(main, 0, record);
+        }
+
+        assertThat(share.usedBytes()).isBetween((usedMebibytes - 2) << 20, usedMebibytes << 20);
     }
 
     @Test

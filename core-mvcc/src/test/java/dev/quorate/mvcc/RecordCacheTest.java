@@ -60,6 +60,23 @@ class RecordCacheTest {
         assertThat(share.usedBytes()).isLessThanOrEqualTo(BYTES);
     }
 
+    @Test
+    void growsWithItsRecordsAndLosesNone() {
+        MemoryShare large = new MemoryShare(1L << 30);
+        RecordCache growing = new RecordCache(large.limitBytes(), large.reservation());
+        assertThat(large.usedBytes()).isLessThan(1 << 20);
+
+        int records = 100_000;
+        for (int read = 0; read < 2 * records; read++) {
+            growing.offer(1 + read / 2, 0, Bytes.utf8("v" + (1 + read / 2)));
+        }
+
+        assertThat(IntStream.rangeClosed(1, records)
+                        .filter(main -> !Bytes.utf8("v" + main).equals(growing.get(main, 0))))
+                .isEmpty();
+        assertThat(large.usedBytes()).as("records and slots").isBetween(20L << 20, 40L << 20);
+    }
+
     private static Bytes record(int main) {
         return Bytes.utf8(main + "v".repeat(main));
     }
