@@ -64,6 +64,8 @@ def parse_arguments() -> argparse.Namespace:
     add("--keys", type=int, metavar="N", help="keys of the large store, at least 1000 (%(default)s)")
     add("--size", type=int, metavar="BYTES", help="of its values and those of calm (%(default)s)")
     add("--megabytes", type=int, metavar="N", help="of the values in the snapshot (%(default)s)")
+    add("--gigabytes", type=float, metavar="N", help="of the values in the store of join, at least 0.1 (%(default)s)")
+    add("--join-limit", type=float, default=240, metavar="SECONDS", help="for the new member to catch up (%(default)s)")
     add("--alone", action="store_true", help="without etcd; by default the rows of the large store, from load on")
     add("--storage", metavar="ENGINE", help="of Quorate (%(default)s)")
     add("--dist", type=absolute, metavar="DIR", help="a distribution to measure instead of this checkout")
@@ -84,6 +86,8 @@ def parse_arguments() -> argparse.Namespace:
         parser.error(f"unknown row: {' '.join(sorted(unknown))}")
     if options.keys < 1000 or min(options.size, options.megabytes, options.pairs, options.scale) <= 0:
         parser.error("--keys must be at least 1000, and --size, --megabytes, --pairs and --scale positive")
+    if options.gigabytes < 0.1 or options.join_limit <= 0:
+        parser.error("--gigabytes must be at least 0.1, and --join-limit positive")
     if options.write and not options.report:
         parser.error("--write needs --report")
     return options

@@ -5,8 +5,16 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-DEFAULTS = {"keys": 1_000_000, "size": 1000, "megabytes": 500, "storage": "rocksdb", "scale": 1, "pairs": 2}
-SHORT = {"keys": 100_000, "megabytes": 100, "scale": 0.3, "pairs": 1}
+DEFAULTS = {
+    "keys": 1_000_000,
+    "size": 1000,
+    "megabytes": 500,
+    "gigabytes": 4.0,
+    "storage": "rocksdb",
+    "scale": 1,
+    "pairs": 2,
+}
+SHORT = {"keys": 100_000, "megabytes": 100, "gigabytes": 0.2, "scale": 0.3, "pairs": 1}
 
 
 class Figure(NamedTuple):
@@ -81,6 +89,14 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
             Figure("healthy", "startup time of three restored members", "ms", noisy=True),
         ),
     ),
+    "join": (
+        "new member of a store of {gigabytes:g} GB, 800 puts/s",
+        (
+            Figure("time", "time to catch up", "ms"),
+            Figure("p99", "p99 put latency", "ms", noisy=True),
+            Figure("snapshots", "snapshots sent", ""),
+        ),
+    ),
     "load": ("loading all keys", (TIME, Figure("cpu", "CPU time", "s"), LONGEST, ANONYMOUS)),
     "count": ("counting all keys", (TIME,)),
     "pages": ("reading 100 pages of 500 keys", (TIME,)),
@@ -109,8 +125,11 @@ TARGETS = {
     "three-kubernetes.list": 0.9,
     "kubernetes.throughput": 1.3,
     "kubernetes.list": 0.9,
+    "kubernetes10.list": 1.0,
     "putbig.cpu": 1.1,
     "snapshot.save": 1.15,
+    "join.time": 0.8,
+    "join.p99": 1.0,
 }
 # The table of the README, in its order. It must also show where etcd is ahead.
 HEADLINES = (

@@ -24,6 +24,7 @@ SECTIONS = {
     "Newly started servers": PARTS["new"],
     "Warm servers": PARTS["warm"],
     "Snapshots": PARTS["snapshot"],
+    "Join under writes": PARTS["join"],
     "Large store": PARTS["large"],
 }
 MARGIN, NOISY_MARGIN = 1.15, 1.5  # the factor by which a figure may be worse than that of an earlier commit
@@ -82,7 +83,9 @@ def number(value: float) -> str:
 
 
 def amount(value: float, unit: str) -> str:
-    return amount(value / 1000, "s") if unit == "ms" and value >= 1000 else f"{number(value)} {unit}".replace(" /", "/")
+    if unit == "ms" and value >= 1000:
+        return amount(value / 1000, "s")
+    return f"{number(value)} {unit}".replace(" /", "/").rstrip()
 
 
 def median(result: Figures, name: str, side: str) -> float:
@@ -248,8 +251,9 @@ def merge(files: list[Path]) -> list[Figures]:
     merged: dict[str, Figures] = {}
     for file in files:
         saved = json.loads(file.read_text())
-        empty = {"setup": saved["setup"], "figures": {}, "commits": {}}
-        result = merged.setdefault(json.dumps(saved["setup"], sort_keys=True), empty)
+        setup = DEFAULTS | saved["setup"]  # a file may be older than an option
+        empty = {"setup": setup, "figures": {}, "commits": {}}
+        result = merged.setdefault(json.dumps(setup, sort_keys=True), empty)
         result["figures"].update(saved["figures"])
         result["commits"].update(dict.fromkeys(saved["figures"], saved["commits"]))
     return list(merged.values())

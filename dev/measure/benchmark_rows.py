@@ -65,13 +65,14 @@ MORE_RUNS = {"three-start": 1, "three-kill": 1, "three-first": -1, "three-rollin
 NEW = ("three-start", "three-first", "calm", "second")
 WARM = tuple(row for group in GROUPS for row in group.rows)
 LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "killed", "stopped")
-ROWS = (*NEW, *WARM, "snapshot", *LARGE)
+ROWS = (*NEW, *WARM, "snapshot", "join", *LARGE)
 # Each has a table in the report, and its name selects its rows.
 PARTS = {
     "three": tuple(row for row in ROWS if row.startswith(THREE)),
     "new": tuple(row for row in NEW if not row.startswith(THREE)),
     "warm": tuple(row for row in WARM if not row.startswith(THREE)),
     "snapshot": ("snapshot",),
+    "join": ("join",),
     "large": LARGE,
 }
 QUIET, QUIET_LIMIT = 0.2, 10  # the cores that idle clusters may use together, and the seconds to wait for that
@@ -108,6 +109,8 @@ class Benchmark:
                 self.warm(group, chosen)
         if "snapshot" in rows:
             self.snapshot()
+        if "join" in rows:
+            self.join()
         if chosen := [row for row in LARGE if row in rows]:
             self.large(chosen)
 
@@ -305,6 +308,24 @@ class Benchmark:
         for file in files.values():
             file.unlink(missing_ok=True)
         self.done("snapshot")
+
+    def join(self) -> None:
+        """Fills a single member of each side, and adds a second one while clients keep writing."""
+        keys = round(self.options.gigabytes * 1e9 / SNAPSHOT_VALUE)
+
+        def work(server: Server) -> Figures:
+            server.quota += 2 * keys * SNAPSHOT_VALUE
+            try:
+                server.start()
+                server.load("fill", keys=keys, size=SNAPSHOT_VALUE)
+                os.sync()
+                return server.join(keys=keys, size=SNAPSHOT_VALUE, seconds=self.options.join_limit)
+            finally:  # the disk need not hold the stores of all sides
+                shutil.rmtree(server.root / "data", ignore_errors=True)
+
+        with self.servers() as servers:
+            self.turns("join", servers, work, last=True)
+        self.done("join")
 
     # ---- the large store
     def large(self, rows: list[str]) -> None:

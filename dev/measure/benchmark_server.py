@@ -71,7 +71,7 @@ class Server(Cluster):
     def load(self, name: str, meanwhile: Callable[[], object] | None = None, /, **flags: float | str) -> Figures:
         """Runs a load of dev/measure/scale, and adds the CPU seconds of the server to its figures.
 
-        `meanwhile` is for the load `writes`, and may end members. The CPU seconds are then 0.
+        `meanwhile` is for the loads `writes` and `join`, and may end or add members. The CPU seconds are then 0.
         """
         flags = {"endpoints": self.endpoints, **flags}
         argv = [str(SCALE), *self.identity, *(f"-{flag}={value}" for flag, value in flags.items()), name]
@@ -103,6 +103,25 @@ class Server(Cluster):
         """Starts a member that has ended, and sends a load to it alone."""
         self.pids[member] = self.launch_member(member)
         return self.load(load, endpoints=self.endpoints.split(",")[member])
+
+    def join(self, **flags: float) -> Figures:
+        """Adds a learner to a single member under the load `join`. Fails unless it catches up within the time limit."""
+        self.ports.append((self.ports[0][0] + 2, self.ports[0][1] + 2))
+        leader, learner = self.identities()
+
+        def add() -> None:
+            peer = f"--peer-urls={learner['initial-advertise-peer-urls']}"
+            self.ask("member", "add", str(learner["name"]), "--learner", peer)
+            self.pids.append(self.launch_member(1, "existing"))
+
+        figures = self.load("join", add, joiner=f"127.0.0.1:{self.ports[1][0]}", **flags)
+        snapshots = (self.root / f"{leader['name']}.log").read_text(errors="replace").count('"sending merged snapshot"')
+        if not figures["caught_up"]:
+            raise self.failure(
+                f"has a new member that has not caught up after {flags['seconds']:g} s "
+                f"(snapshots: {snapshots}, p99 latency of puts: {figures['p99']:.0f} ms)"
+            )
+        return {"time": figures["time"], "p99": figures["p99"], "snapshots": snapshots}
 
     def tool(self, name: str, *words: str | Path, meanwhile: Callable[[], object] = tuple) -> tuple[float, float]:
         """Runs the side's own etcdctl or etcdutl. Returns the milliseconds and its peak resident memory in MiB."""

@@ -310,6 +310,7 @@ class Cluster:
         self.ports = [(port + 2 * i, port + 2 * i + 1) for i in range(options.members)]
         self.endpoints = ",".join(f"127.0.0.1:{client}" for client, _ in self.ports)
         self.schemes = ("http", "http")  # for clients and for peers
+        self.quota = 8 * 2**30
         self.pids: list[int] = []
 
     def identities(self) -> list[dict[str, str | Path]]:
@@ -333,17 +334,17 @@ class Cluster:
         for member in range(len(self.ports)):
             self.pids.append(self.launch_member(member))
 
-    def launch_member(self, member: int) -> int:
+    def launch_member(self, member: int, state: str = "new") -> int:
         """Returns the id of its process."""
         for port in self.ports[member]:
             socket.create_server(("127.0.0.1", port)).close()  # fails if it is taken
         identity, client = self.identities()[member], f"{self.schemes[0]}://127.0.0.1:{self.ports[member][0]}"
         flags = identity | {
-            "quota-backend-bytes": 8 * 2**30,
+            "quota-backend-bytes": self.quota,
             "listen-client-urls": client,
             "advertise-client-urls": client,
             "listen-peer-urls": identity["initial-advertise-peer-urls"],
-            "initial-cluster-state": "new",
+            "initial-cluster-state": state,
         }
         argv = self.command[1] + [f"--{flag}={value}" for flag, value in flags.items()]
         with open(self.root / f"{identity['name']}.log", "wb") as log:

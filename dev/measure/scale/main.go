@@ -3,7 +3,8 @@
 // Command scale sends one load of dev/measure/benchmark to a running server, and prints what its client has measured as a JSON
 // object. It has the loads that etcd's own benchmark tool lacks. Times are in milliseconds.
 //
-//	scale -endpoints HOST:PORT,... [-cert FILE -key FILE] [-keys N] [-size BYTES] [-seconds N] [-leases N] [-requests N] [-objects N] LOAD
+//	scale -endpoints HOST:PORT,... [-cert FILE -key FILE] [-keys N] [-size BYTES] [-seconds N] [-leases N] [-requests N] [-objects N]
+//	      [-joiner HOST:PORT] LOAD
 package main
 
 import (
@@ -42,15 +43,16 @@ var (
 	keyFile     = flag.String("key", "", "its private key")
 	keys        = flag.Int("keys", 1_000_000, "keys of the large store")
 	size        = flag.Int("size", 1000, "bytes per value")
-	seconds     = flag.Float64("seconds", 20, "length of the load calm")
+	seconds     = flag.Float64("seconds", 20, "length of the load calm, and time limit of the load join")
 	leases      = flag.Int("leases", 20_000, "leases that expire together")
 	requests    = flag.Int("requests", 10_000, "of the load kubernetes")
 	perResource = flag.Int("objects", 1000, "of each resource of that load")
+	joiner      = flag.String("joiner", "", "client address of the new member of the load join")
 
 	loads = map[string]func() figures{
 		"ready": ready, "calm": calm, "load": load, "count": count, "pages": pages, "scattered": scattered,
 		"overwrite": overwrite, "compact": compact, "expiry": expiry, "second": second, "objects": objects,
-		"kubernetes": kubernetes, "writes": writes,
+		"kubernetes": kubernetes, "writes": writes, "fill": fill, "join": join,
 	}
 
 	ctx      = context.Background()
