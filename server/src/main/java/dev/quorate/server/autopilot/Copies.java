@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.log.Logs;
 import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.OldDataDecision;
+import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.node.Position;
@@ -54,12 +55,15 @@ final class Copies {
         IntactCopy found = own.stage() == Stage.REJOINING && latest.index() > 0
                 ? new IntactCopy(null, own.history(), latest)
                 : null;
+        boolean hasOwnLog = latest.index() > 0;
         for (Map.Entry<String, Bytes> entry : aside.entrySet()) {
             Instance record = Instance.tryDecode(entry.getValue());
             if (record != null && record.hasData()) {
                 IntactCopy copy = new IntactCopy(entry.getKey(), record.history(), endOf(entry.getKey()));
                 Position lead = copy.leadOver(own.history(), latest).orElse(null);
-                if (lead != null && (!(forRecovery || record.isMarkedCorrupt()) || isIntact(entry.getKey()))) {
+                if (lead != null && hasOwnLog && RecoveryDecision.outranksAllCopies(store.readLog())) {
+                    break;
+                } else if (lead != null && (!(forRecovery || record.isMarkedCorrupt()) || isIntact(entry.getKey()))) {
                     found = copy;
                     latest = lead;
                 }
@@ -145,6 +149,9 @@ final class Copies {
      *     operator may need one for a recovery
      */
     synchronized boolean settle(@Nullable LongPredicate isRemoved, boolean isStuck) {
+        if (isRemoved != null) {
+            best = null; // the member has caught up, so its log outranks all copies
+        }
         SortedMap<String, OldDataDecision> kept = new TreeMap<>();
         SortedMap<String, OldDataDecision> decisions = decide(isRemoved);
         decisions.forEach((place, decision) -> {

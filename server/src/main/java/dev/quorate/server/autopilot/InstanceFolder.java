@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of the autopilot.
  *
- * <p>This class deletes data in three places:
+ * <p>Apart from the incomplete file of an earlier export, this class deletes data in three places:
  *
  * <ul>
  *   <li>{@link #deleteAside} deletes one copy. The caller has proved that the cluster has all writes of that copy. The
@@ -150,6 +150,11 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     public Path saveSnapshot(String name, SnapshotImage image) {
         Path file = data.toAbsolutePath().resolve(name);
         try (InputStream content = image.content()) {
+            for (Path other : list(data)) { // the file of an export that was killed
+                if (String.valueOf(other.getFileName()).matches("backup-[-0-9TZ]+\\.db\\.tmp")) {
+                    Files.delete(other);
+                }
+            }
             MessageDigest hash = MessageDigest.getInstance("SHA-256");
             DurableFiles.write(file, out -> {
                 new DigestInputStream(content, hash).transferTo(out);

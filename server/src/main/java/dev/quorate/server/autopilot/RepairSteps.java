@@ -157,10 +157,7 @@ final class RepairSteps {
         } catch (IOException e) {
             throw new AutopilotException("cannot write the record of " + path + ": " + FailureText.of(e));
         }
-        respond(
-                State.DONE,
-                "Wrote " + path + "\nCopy it to one seed, and start the seeds with --initial-snapshot=FILE and empty"
-                        + " data dirs. Move away the data dir of a seed that still has one. This instance then joins by itself.");
+        respond(State.DONE, Sentences.exported(path, self.isSeed()));
     }
 
     /** Restores the snapshot on the only voter. The other founders are learners, and later get the data from it. */

@@ -25,6 +25,7 @@ import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.node.Position;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,13 +47,18 @@ final class Sentences {
                     + " --initial-snapshot set to the latest snapshot or to the backup directory. To give data up, move"
                     + " those backups away and stop those instances. See docs/operators/disaster-recovery.md";
 
+    static final String ONLY_COPIES =
+            "the data dir has no member, but old data that was set aside, so this instance does not count as new."
+                    + " To start it as a new instance, move the whole data dir away";
+
     private static final String RECOVER =
             "run \"quoratectl recover\" on an instance that has data, see docs/operators/disaster-recovery.md";
     private static final String START_SEEDS = "Start the seeds that do not answer; a StatefulSet needs"
             + " podManagementPolicy: Parallel, and its Service publishNotReadyAddresses: true";
     private static final String CHECK_AGAIN =
             "If the disk fault has passed, first restart each instance with corrupt data, which then checks it again";
-    private static final String ELSEWHERE = ". Recover another instance, or use --initial-snapshot";
+    private static final String ELSEWHERE =
+            ". Recover another instance, or move the data dirs away and use --initial-snapshot";
     private static final String KNOWN_DATA = "a new cluster would not have the known data";
 
     private Sentences() {}
@@ -259,7 +265,7 @@ final class Sentences {
             case START_SEEDS_OR_RECOVER -> START_SEEDS + ". If a majority is lost for good, " + RECOVER;
             case ONLY_REMOVED_SEEDS ->
                 "No seed is a member any more, but a removed one has data. Give a seed its directory back, or "
-                        + RECOVER;
+                        + RECOVER + ". To restore a snapshot instead, first move the whole data dirs away";
             case NOTHING_RECEIVED ->
                 "No seed has received any data, and a majority of the seeds has no data. Give a seed its directory"
                         + " back, or stop all seeds, move their data dirs away, and start them again";
@@ -387,6 +393,14 @@ final class Sentences {
                         + " --initial-snapshot";
             default -> throw new IllegalArgumentException(reason + " does not concern the data of this instance");
         };
+    }
+
+    static String exported(Path file, boolean isSeed) {
+        return "Wrote " + file + "\n"
+                + (isSeed
+                        ? "Keep this data dir, and restart this seed with --initial-snapshot=" + file
+                                + ". Start the other seeds empty: move away the data dir of each that still has one."
+                        : "Copy it to one seed, and start the seeds with --initial-snapshot=FILE and empty data dirs. Move away the data dir of a seed that still has one. This instance then joins by itself.");
     }
 
     static String forced(boolean byCommand) {

@@ -255,8 +255,8 @@ final class Startup implements AutoCloseable {
     private JoinDecision observe(Survey survey) {
         if (logEnd == null && survey.reportsForkOf(self.now().history())) {
             // A corrupt or missing log counts as empty, so the instance joins any recovery. Its data is then retained.
-            SurvivorLog log =
-                    self.now().isMarkedCorrupt() ? null : ports.store().readLog();
+            boolean isReadable = !self.now().isMarkedCorrupt() || copies.isOwnDataIntact();
+            SurvivorLog log = isReadable ? ports.store().readLog() : null;
             hasReadLog = log != null;
             logEnd = log == null ? Position.START : Position.of(log, log.lastWriteIndex());
         }

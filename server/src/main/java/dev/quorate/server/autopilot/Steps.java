@@ -84,13 +84,17 @@ final class Steps {
                     .map(copy -> decode(copy.getKey(), copy.getValue()))
                     .toList();
             History history = IdentityDecision.withoutRecord(copies);
+            if (!copies.isEmpty()) {
+                LOG.atWarn().addKeyValue("copies", store.readAside().keySet()).log(Sentences.ONLY_COPIES);
+            }
             drawId(history, history.clusterId() == 0 ? IdentityDecision.exportAmong(copies) : Repair.NONE);
         }
         if (self.hasMoved() && !move(self.now())) {
             self.setForcing(false); // only quoratectl recover may continue a cluster at new addresses
             return;
         }
-        if (config.cluster().autopilot().initialSnapshot().isPresent() && usable) {
+        if (config.cluster().autopilot().initialSnapshot().isPresent()
+                && (usable || self.now().hasData())) {
             LOG.info("initial-snapshot has no effect, since this instance has data");
         }
         if (flag && !self.isForcing()) {

@@ -7,6 +7,7 @@ import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@code quoratectl recover}. The instance decides, since only it has the settings and certificates to reach
@@ -56,11 +58,14 @@ public final class RecoverRequest {
                     + ": start the instance, and repeat the command");
         } else if (!InstanceFolder.hasRecord(data)) {
             throw new IllegalArgumentException("data dir " + data
-                    + (Files.exists(DataDir.member(data)) ? " has never run with the autopilot" : " holds no member")
+                    + (Files.exists(DataDir.member(data))
+                            ? " has never run with the autopilot, or not since its file \"autopilot\" was moved away"
+                            : " holds no member")
                     + ": correct --data-dir, or " + GUIDE);
         }
         if (!running) {
-            copies.forEach(copy -> output.accept("Old data was set aside in " + copy));
+            copies.forEach(
+                    copy -> output.accept("Old data was set aside in " + copy + ", and has " + describeCopy(copy)));
             output.accept("The instance is stopped, and has " + describeLog(!copies.isEmpty())
                     + ". Only a running instance can compare that with the other ones.");
         }
@@ -100,6 +105,18 @@ public final class RecoverRequest {
         }
     }
 
+    private static String describeCopy(Path copy) {
+        try {
+            return describe(MemberCheck.readLog(copy).orElse(null));
+        } catch (WalDamagedException e) {
+            return "a damaged log";
+        }
+    }
+
+    private static String describe(@Nullable WalContent log) {
+        return log == null ? "no log" : "a log up to index " + log.lastIndex() + " (term " + log.lastTerm() + ")";
+    }
+
     private String describeLog(boolean hasCopies) {
         try (DataDir locked = DataDir.openReadOnly(data, null)) {
             WalContent log = Wal.read(locked.wal(), Long.MAX_VALUE, 0).orElse(null);
@@ -107,7 +124,7 @@ public final class RecoverRequest {
                 throw new IllegalArgumentException(
                         "data dir " + data + " has no log: recover another instance, or " + GUIDE);
             }
-            return log == null ? "no log" : "a log up to index " + log.lastIndex() + " (term " + log.lastTerm() + ")";
+            return describe(log);
         } catch (WalDamagedException e) {
             if (hasCopies) {
                 return "a damaged log";

@@ -213,6 +213,9 @@ public final class DurableFiles {
         try (FileChannel channel = openPrivate(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             content.writeTo(Channels.newOutputStream(channel));
             channel.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(temporary); // on a full disk, it has taken the last free space
+            throw e;
         }
         replace(temporary, file);
     }

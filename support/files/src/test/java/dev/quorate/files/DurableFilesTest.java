@@ -115,6 +115,19 @@ class DurableFilesTest {
         assertThat(names(root(system))).containsExactly("file");
     }
 
+    @Test
+    void leavesNoFileAfterAFailedWrite() throws IOException {
+        Path file = root("disk").resolve("file");
+
+        assertThatThrownBy(() -> DurableFiles.write(file, out -> {
+                    out.write(1);
+                    throw new IOException("No space left on device");
+                }))
+                .hasMessageContaining("No space");
+
+        assertThat(names(root("disk"))).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"disk", "windows"})
     void movesADirectoryToAnotherParent(String system) throws IOException {

@@ -9,6 +9,7 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.tests.datadir.FileTree;
 import java.io.IOException;
 import java.io.InputStream;
@@ -123,6 +124,36 @@ class IntactDataIT extends AutopilotInstances {
         assertHasKeys(start("a", "initial-snapshot=" + onlyFile(work.resolve("d"), "Z.db"))
                 .get());
         assertHasKeys(learner.get());
+    }
+
+    /** Both restores give the same cluster id, and the abandoned copy has the longer log. */
+    @Test
+    void prefersItsOwnLogToACopyOfAnEarlierRestore() throws Exception {
+        Path backup = work.resolve("backup.db");
+        save(keep(EmbeddedMember.inMemory().start()), backup);
+        seeds = List.of("a");
+        SnapshotRestore restore = SnapshotRestore.of(backup, work.resolve("a"))
+                .name("a")
+                .storage("bbolt")
+                .initialCluster(Map.of("a", List.of(url("a"))));
+        restore.run();
+        for (int term = 0; term < 3; term++) {
+            start("a").get().close();
+        }
+        Path abandoned = Files.move(work.resolve("a/member"), work.resolve("abandoned"));
+        restore.run();
+        writeAndStop(seeds);
+        Files.move(
+                abandoned,
+                Files.createDirectory(work.resolve("a/member.retained")).resolve("1"));
+        changeAllPorts();
+
+        recover("a");
+        start("a");
+        awaitLog("listening for the other instances");
+
+        assertThat(hasLogged("using the data in")).isFalse();
+        awaitLog("Recovered, as cluster");
     }
 
     @Test

@@ -45,7 +45,11 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
         JOIN
     }
 
-    /** @param seed the instance whose cluster this one enters; null unless the action is FOLLOW or JOIN */
+    /**
+     * The decision of one round.
+     *
+     * @param seed the instance whose cluster this one enters; null unless the action is FOLLOW or JOIN
+     */
     public record Result(Action action, @Nullable Instance seed) {}
 
     /**

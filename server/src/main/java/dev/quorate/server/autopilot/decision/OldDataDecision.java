@@ -3,6 +3,7 @@ package dev.quorate.server.autopilot.decision;
 
 import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.node.Position;
 import java.util.function.LongPredicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +49,8 @@ public enum OldDataDecision {
         History old = copy.history();
         boolean hasAllWrites = old.clusterId() != 0
                 && current.contains(old)
-                // The end of a corrupt log is not known, so any recovery in between may have lost some of its writes.
-                && !(copy.isMarkedCorrupt() && current.forkFrom(old).isPresent());
+                // Release 0.0.5 has recorded a corrupt log as empty, which proves nothing about a recovery in between.
+                && !(copy.isMarkedCorrupt() && Position.START.equals(old.end()));
         if (hasAllWrites) {
             if (isRemoved == null) {
                 return KEEP_UNTIL_CAUGHT_UP;

@@ -84,10 +84,18 @@ public record RecoveryDecision(
         OTHER_RECOVERS_TOO
     }
 
-    /** @param name the instance that causes the refusal; empty if the reason concerns no single other instance */
+    /**
+     * A reason, and the instance that it concerns.
+     *
+     * @param name the instance that causes the refusal; empty if the reason concerns no single other instance
+     */
     public record Refusal(Reason reason, String name) {}
 
-    /** @param refusal null unless the action is REFUSE or STOP */
+    /**
+     * The decision of one round.
+     *
+     * @param refusal null unless the action is REFUSE or STOP
+     */
     public record Result(Action action, @Nullable Refusal refusal) {}
 
     /**
@@ -127,6 +135,15 @@ public record RecoveryDecision(
     /** Returns whether a survivor cannot become the only voter. */
     public static boolean cannotVote(boolean isSeed, SurvivorLog log) {
         return !isSeed || log.isRemoved(log.lastIndex()) || !isWhole(log);
+    }
+
+    /**
+     * Returns whether no copy may stand in for a log. A log that has reached the addition of its member has all writes
+     * that its cluster had committed before. A copy that seems later is then of another cluster with the same id, as
+     * after two restores with one token.
+     */
+    public static boolean outranksAllCopies(@Nullable SurvivorLog log) {
+        return log != null && (isWhole(log) || log.isRemoved(log.lastIndex()));
     }
 
     /** Returns whether a log reaches the entry that adds its own member to the cluster. */
