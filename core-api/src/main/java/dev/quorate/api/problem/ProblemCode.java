@@ -21,6 +21,7 @@ public enum ProblemCode {
             "check the bandwidth of that link and the CPU. If the members are far apart, raise --election-timeout on all of them"),
     MEMBERS_CLOCK("synchronize the clocks, for example with NTP"),
     LAG_FOLLOWER("unless it catches up, check its disk, CPU and network"),
+    LAG_SNAPSHOT("wait, and restart neither member; if it is too slow, check their disks and the network"),
     STALL_WORKERS("check its disk, its CPU and its log"),
     STALL_PAUSES("give the member more CPU, and check for swapping and long garbage collections"),
     ALARMS_NOSPACE("\"quoratectl doctor\" names the step that is missing"),

@@ -3,6 +3,7 @@ package dev.quorate.api.storage;
 
 import dev.quorate.api.bytes.Bytes;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
@@ -62,6 +63,12 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
             }
         }
         write(batch, mark);
+    }
+
+    /** Returns the files that this store can adopt without writing their rows again; by default there are none. */
+    @API(status = API.Status.INTERNAL)
+    default Optional<TableFiles> tableFiles() {
+        return Optional.empty();
     }
 
     /**

@@ -4,6 +4,7 @@ package dev.quorate.raft.spi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import org.apiguardian.api.API;
 
@@ -103,6 +104,19 @@ public interface PeerTransport extends AutoCloseable {
          * @throws IOException if the content cannot be read
          */
         InputStream open() throws IOException;
+
+        /**
+         * Opens the content in a form that is cheaper to produce, if the receiver understands it. Such a stream marks
+         * its own end, and {@link #length} does not apply to it. Called on a thread of the transport, which may block.
+         * A transport need not call this method.
+         *
+         * @param memberId the receiver
+         * @return the stream; empty if the transport must use {@link #open}, which is the default
+         * @throws IOException if the receiver cannot be asked, or the content cannot be read
+         */
+        default Optional<InputStream> openFor(long memberId) throws IOException {
+            return Optional.empty();
+        }
 
         /** Releases the content. Called by the transport exactly once, even if the transfer has failed. */
         @Override

@@ -3,7 +3,6 @@ package dev.quorate.server.apply;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
@@ -11,6 +10,7 @@ import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.raft.spi.StateSnapshot;
@@ -20,6 +20,7 @@ import dev.quorate.server.runtime.Stopwatch;
 import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
+import dev.quorate.server.transfer.TransferProgress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ public final class SnapshotTransfer {
     private final MemberState state;
     private final @Nullable SnapshotFormat format;
     private final ReceivedSnapshots received;
+    private final PeerCalls calls;
+    private final TransferProgress progress;
     private final Runnable onInstalled;
     private final Stopwatch saves;
     private final Stopwatch syncs;
@@ -52,10 +55,15 @@ public final class SnapshotTransfer {
      *
      * @param environment provides clock, metrics and the snapshot format
      * @param received files of received snapshots
+     * @param calls calls of a transport that has not started
      * @param onInstalled called when a snapshot was installed, before reads see the new state
      */
     public SnapshotTransfer(
-            MemberState state, Environment environment, ReceivedSnapshots received, Runnable onInstalled) {
+            MemberState state,
+            Environment environment,
+            ReceivedSnapshots received,
+            PeerCalls calls,
+            Runnable onInstalled) {
         this.state = state;
         this.format = environment.snapshots();
         saves = new Stopwatch(
@@ -71,7 +79,13 @@ public final class SnapshotTransfer {
                 "The latency distributions of fsyncing .snap.db file",
                 Metrics.exponentialBuckets(0.001, 2, 14));
         this.received = received;
+        this.calls = calls;
         this.onInstalled = onInstalled;
+        progress = new TransferProgress(environment.clock()::monotonicNanos);
+        environment.problems().watch(progress::problems);
+        if (format != null) {
+            OutgoingSnapshot.answerLeaders(calls);
+        }
     }
 
     StateSnapshot take() {
@@ -82,10 +96,13 @@ public final class SnapshotTransfer {
         StorageSnapshot rows = state.engine().snapshot();
         try {
             Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
+            long bytes = state.engine().uncompressedSize();
             AtomicInteger open = state.openSnapshots();
             open.incrementAndGet();
             return new StateSnapshot(
-                    snapshot, new OutgoingSnapshot(rows, known, open::decrementAndGet, state.onStorageFailure()));
+                    snapshot,
+                    new OutgoingSnapshot(
+                            rows, bytes, known, calls, progress, open::decrementAndGet, state.onStorageFailure()));
         } catch (RuntimeException e) {
             rows.close();
             state.onStorageFailure().accept(e);
@@ -123,7 +140,9 @@ public final class SnapshotTransfer {
             received.removeUpTo(stored); // snapshots that were superseded before their installation
         }
         Runnable saved = saves.start();
-        received.receive(snapshot, content, syncs::start);
+        try (TransferProgress.Step step = progress.begin("", "receiving a snapshot")) {
+            received.receive(snapshot, content, state.engine(), syncs::start, step);
+        }
         saved.run();
     }
 
@@ -136,14 +155,19 @@ public final class SnapshotTransfer {
         log("applying snapshot", before, snapshot);
         StorageEngine engine = state.engine();
         installing = true; // stays true after a failure, so that the file is kept for the restart
-        try (SnapshotFile file = received.open(snapshot.index())) {
-            state.store().writer().replace(() -> {
-                StoreReplacement.install(engine, snapshot.mark(), file);
-                if (LoggedMembers.areNeeded(engine)) { // after a crash, the next start does this
-                    new LoggedMembers(engine, snapshot.mark().confState(), snapshot.data()).correctRows();
-                }
-                state.reload(); // leases first: the store attaches keys to them
-            });
+        try (TransferProgress.Step step = progress.begin("", "installing a snapshot")) {
+            received.install(
+                    engine,
+                    snapshot.mark(),
+                    step,
+                    replacement -> state.store().writer().replace(() -> {
+                        replacement.run();
+                        step.continueWith("building the key index of an installed snapshot");
+                        if (LoggedMembers.areNeeded(engine)) { // after a crash, the next start does this
+                            new LoggedMembers(engine, snapshot.mark().confState(), snapshot.data()).correctRows();
+                        }
+                        state.reload(); // leases first: the store attaches keys to them
+                    }));
         }
         installing = false;
         onInstalled.run();

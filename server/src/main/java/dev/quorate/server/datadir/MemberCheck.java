@@ -58,8 +58,7 @@ public final class MemberCheck {
             log.requireEntry(applied);
             if (applied < log.snapshot().index()) { // the next startup installs this snapshot
                 ReceivedSnapshots.in(member.resolve("snap"), format)
-                        .open(log.snapshot().index())
-                        .close();
+                        .verify(log.snapshot().index(), store);
             }
         }
     }

@@ -14,7 +14,8 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * The disk space for a snapshot from the leader: its file, and the copy of its rows in the store.
+ * The disk space for a snapshot from the leader: its files, and the copy of its rows in the store, unless the store
+ * adopts the files.
  *
  * <p>Without the autopilot, only a snapshot whose file does not fit is rejected, and the leader retries as in etcd.
  * Thread-safe, except {@link #checkReplacement}.
@@ -26,6 +27,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     private final Supplier<String> keptData;
     private volatile long missingBytes;
     private volatile long rejectedBytes;
+    private volatile boolean rejectedAdopted;
     private volatile boolean lacking; // with a margin, so that a store at the limit does not flood the log
 
     SnapshotSpace(StorageEngine engine, Volume volume, FaultHandler faults, Supplier<String> keptData) {
@@ -43,24 +45,27 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     }
 
     /** The installation reuses the space of the present store. Its pages and the WAL need a margin. */
-    private long neededBytes(long snapshotBytes, long storeBytes) {
-        return snapshotBytes + Math.max(0, snapshotBytes - storeBytes) + snapshotBytes / 16 + volume.reserveBytes() / 8;
+    private long neededBytes(long snapshotBytes, long storeBytes, boolean adopted) {
+        long copyBytes = adopted ? 0 : Math.max(0, snapshotBytes - storeBytes);
+        return snapshotBytes + copyBytes + snapshotBytes / 16 + volume.reserveBytes() / 8;
     }
 
     @Override
-    public LongPredicate measure() {
+    public LongPredicate measure(boolean adopted) {
         long free = volume.freeBytes().getAsLong();
         long stored = engine.sizeOnDisk();
-        return bytes -> (volume.reserveBytes() > 0 ? neededBytes(bytes, stored) : bytes) <= free;
+        return bytes -> (volume.reserveBytes() > 0 ? neededBytes(bytes, stored, adopted) : bytes) <= free;
     }
 
     @Override
-    public IOException reject(long snapshotBytes, boolean temporary) {
-        long needed = neededBytes(snapshotBytes, engine.sizeOnDisk());
+    public IOException reject(long snapshotBytes, boolean adopted, boolean temporary) {
+        long needed = neededBytes(snapshotBytes, engine.sizeOnDisk(), adopted);
         long free = volume.freeBytes().getAsLong();
+        rejectedAdopted = adopted;
         rejectedBytes = snapshotBytes;
         IOException rejection = new IOException("the snapshot of the leader does not fit on the disk: its "
-                + snapshotBytes + " bytes and their copy in the store need " + needed + " bytes, and " + free
+                + snapshotBytes + (adopted ? " bytes and a margin" : " bytes and their copy in the store") + " need "
+                + needed + " bytes, and " + free
                 + " are free; enlarge the volume or delete other files on it, then restart this member" + kept());
         if (volume.reserveBytes() > 0 && !temporary) {
             faults.fail(rejection); // otherwise the leader would send its whole store again and again
@@ -70,7 +75,8 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
 
     /** Finds out whether this member could join again. It keeps its present data until it has caught up. */
     void checkReplacement() {
-        long needed = neededBytes(engine.uncompressedSize(), 0);
+        long needed =
+                neededBytes(engine.uncompressedSize(), 0, engine.tableFiles().isPresent());
         long available = volume.freeBytes().getAsLong();
         missingBytes = Math.max(0, needed - available);
         lacking = missingBytes > 0 || (lacking && available < needed + needed / 64);
@@ -81,7 +87,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
         if (lacking) {
             found.add(replacement(missingBytes));
         }
-        if (rejectedBytes > 0 && !measure().test(rejectedBytes)) {
+        if (rejectedBytes > 0 && !measure(rejectedAdopted).test(rejectedBytes)) {
             found.add(ProblemCode.DISK_FULL.of(
                     "snapshot",
                     "the leader's snapshot of " + rejectedBytes + " bytes does not fit on the disk" + kept()));
@@ -92,9 +98,8 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     }
 
     private Problem replacement(long missingBytes) {
-        return ProblemCode.DISK_REPLACEMENT.of(
-                "this member could not be replaced: its volume lacks " + (missingBytes / (1 << 20) + 1)
-                        + " MiB for a snapshot and a copy of its rows, beside the present data" + kept());
+        return ProblemCode.DISK_REPLACEMENT.of("this member could not be replaced: its volume lacks "
+                + (missingBytes / (1 << 20) + 1) + " MiB to install a snapshot beside the present data" + kept());
     }
 
     private String kept() {

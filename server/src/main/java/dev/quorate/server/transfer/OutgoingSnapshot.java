@@ -6,43 +6,121 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.schema.Buckets;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Snapshot of the store for a follower that needs truncated log entries.
  *
- * <p>The apply thread creates it, which only opens a view of storage. The first transport thread that asks for length
- * or content computes the layout of the file. Thread-safe.
+ * <p>The apply thread creates it, which only opens a view of storage. A follower that understands a {@link RowStream}
+ * gets one. For other followers, the first transport thread that asks for length or content computes the layout of a
+ * file. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
+    private static final Logger LOG = Logs.of(OutgoingSnapshot.class);
+    private static final String CALL = "snapshot-form";
+    private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
     private final StorageSnapshot rows;
+    private final long estimatedBytes;
+    private final PeerCalls calls;
+    private final TransferProgress progress;
     private final SnapshotFormat format;
     private final Runnable onClose;
     private final Consumer<Throwable> onFailure;
     private @Nullable SnapshotImage image;
+    private volatile TransferProgress.@Nullable Step step; // null until the receiver is known
     private boolean closed;
 
     /**
      * Creates a snapshot.
      *
      * @param rows view of storage; closed by {@link #close}
+     * @param estimatedBytes approximate size of the rows
      * @param format format of the file
+     * @param calls asks the follower which form it understands
      * @param onClose called once when the snapshot is closed
-     * @param onFailure called if the layout, which reads all rows, fails
+     * @param onFailure called if the rows cannot be read
      */
     public OutgoingSnapshot(
-            StorageSnapshot rows, SnapshotFormat format, Runnable onClose, Consumer<Throwable> onFailure) {
+            StorageSnapshot rows,
+            long estimatedBytes,
+            SnapshotFormat format,
+            PeerCalls calls,
+            TransferProgress progress,
+            Runnable onClose,
+            Consumer<Throwable> onFailure) {
         this.rows = rows;
+        this.estimatedBytes = estimatedBytes;
+        this.calls = calls;
+        this.progress = progress;
         this.format = format;
         this.onClose = onClose;
         this.onFailure = onFailure;
+    }
+
+    /** Lets this member tell a leader which form of a snapshot it understands, beside etcd's. */
+    public static void answerLeaders(PeerCalls calls) {
+        calls.handle(CALL, request -> CompletableFuture.completedFuture(RowStream.NAME));
+    }
+
+    @Override
+    public Optional<InputStream> openFor(long memberId) throws IOException {
+        String id = Long.toHexString(memberId);
+        step = progress.begin(id, "sending a snapshot to " + id);
+        return understandsRows(memberId) ? Optional.of(openRows()) : Optional.empty();
+    }
+
+    /** Opens the content as a {@link RowStream}. */
+    public InputStream openRows() throws IOException {
+        return counted(new EncodedRows(rows, estimatedBytes, onFailure), estimatedBytes);
+    }
+
+    private boolean understandsRows(long memberId) throws IOException {
+        try {
+            return calls.call(memberId, CALL, RowStream.NAME, CALL_NANOS_MAX)
+                    .toCompletableFuture()
+                    .get()
+                    .equals(RowStream.NAME);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof PeerCallException failure
+                    && failure.reason() == PeerCallException.Reason.UNREACHABLE) {
+                throw new IOException(FailureText.of(failure), e); // the file would not arrive either
+            }
+            LOG.atInfo()
+                    .addKeyValue("remote-peer-id", Long.toHexString(memberId))
+                    .addKeyValue("answer", FailureText.of(Objects.requireNonNullElse(e.getCause(), e)))
+                    .log("the follower gets its snapshot in the format of etcd");
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("stopped", e);
+        }
+    }
+
+    private InputStream counted(InputStream content, long bytes) {
+        TransferProgress.Step sending = step;
+        if (sending == null) {
+            return content;
+        }
+        sending.expect(bytes);
+        return TransferProgress.counting(content, sending::advance);
     }
 
     private synchronized SnapshotImage image() {
@@ -67,7 +145,7 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
     @Override
     public InputStream open() throws IOException {
         try {
-            return image().content();
+            return counted(image().content(), length());
         } catch (SnapshotException | StorageException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -77,6 +155,10 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
     public synchronized void close() {
         if (!closed) {
             closed = true;
+            TransferProgress.Step sending = step;
+            if (sending != null) {
+                sending.close();
+            }
             rows.close();
             onClose.run();
         }

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.transfer;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.storage.TableFiles;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,6 +28,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,8 +43,9 @@ import org.slf4j.Logger;
  * Files of the snapshots that leaders have sent to this member. A file is removed when its snapshot is installed.
  *
  * <pre>
- * member/snap/tmp3840201.db               being received; discarded after a crash
- * member/snap/0000000000001f40.snap.db    complete and verified: snapshot at index 8000
+ * member/snap/tmp3840201/                  being received or removed; discarded after a crash
+ * member/snap/0000000000001f40.snap.db     complete and verified: snapshot at index 8000, in the format of etcd
+ * member/snap/0000000000001f40.snap.rows/  the same from a member of Quorate; see ReceivedRows
  * </pre>
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/snap/db.go}.
@@ -45,13 +53,19 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class ReceivedSnapshots implements AutoCloseable {
     private static final Logger LOG = Logs.of(ReceivedSnapshots.class);
-    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.snap\\.db");
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.snap\\.(db|rows)");
     private static final String TEMPORARY_PREFIX = "tmp";
+    private static final String FILE = ".snap.db";
+    private static final String ROWS = ".snap.rows";
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /** One fsync of a whole snapshot would hold up each WAL on the same disk. */
+    private static final int UNSYNCED_BYTES_MAX = 16 << 20;
 
     private final @Nullable SnapshotFormat format;
     private final Path parent; // parent of the directory if it is temporary, otherwise the directory itself
     private final boolean temporary;
+    private final Object renaming = new Object(); // held while a directory gets or loses its name
     private @Nullable Path folder;
     private volatile @Nullable SpaceCheck space;
 
@@ -95,15 +109,19 @@ public final class ReceivedSnapshots implements AutoCloseable {
 
     /** Decides whether a snapshot fits on the disk. Its size is known only when all of it has arrived. */
     public interface SpaceCheck {
-        /** Called before a transfer. Returns a test of whether a snapshot with that many bytes fits. */
-        LongPredicate measure();
+        /**
+         * Called before a transfer. Returns a test of whether a snapshot with that many bytes fits.
+         *
+         * @param adopted whether the store adopts the received files, instead of copying their rows
+         */
+        LongPredicate measure(boolean adopted);
 
         /**
          * Called when a snapshot did not fit, after its file was deleted. Returns the failure of the transfer.
          *
          * @param temporary whether another snapshot took space during the transfer
          */
-        IOException reject(long snapshotBytes, boolean temporary);
+        IOException reject(long snapshotBytes, boolean adopted, boolean temporary);
     }
 
     /** Rejects snapshots that do not fit, before they fill the disk and before the log refers to them. */
@@ -112,74 +130,172 @@ public final class ReceivedSnapshots implements AutoCloseable {
     }
 
     /**
-     * Receives a snapshot into a file. Memory use does not depend on its size. The file is durable when this method
-     * returns.
+     * Receives a snapshot in either form. Memory use does not depend on its size. It is verified and durable when this
+     * method returns, and the store is unchanged.
      *
      * @param snapshot index, term and configuration of the snapshot
      * @param state content of the snapshot
-     * @param syncs measures the fsync of the file
+     * @param engine the store in which it will be installed
+     * @param syncs measures the last fsync
      * @throws IOException if the content is truncated, corrupt or of another index, or cannot be written; no file is
      *     left then
      */
-    public void receive(Snapshot snapshot, InputStream state, SyncTimer syncs) throws IOException {
-        Path target = path(snapshot.index());
-        boolean besideAnother =
-                files().stream().anyMatch(file -> file.toString().endsWith(".snap.db"));
-        SpaceCheck check = space;
-        LongPredicate fits = check == null ? bytes -> true : check.measure();
-        Path incoming = Files.createTempFile(folder(), TEMPORARY_PREFIX, ".db");
+    public void receive(
+            Snapshot snapshot, InputStream state, StorageEngine engine, SyncTimer syncs, TransferProgress.Step progress)
+            throws IOException {
+        boolean besideAnother = files().stream().anyMatch(file -> name(file).matches());
+        byte[] start = state.readNBytes(RowStream.MAGIC.length());
+        boolean isRows = Bytes.wrap(start).equals(RowStream.MAGIC);
+        Path incoming = Files.createTempDirectory(folder(), TEMPORARY_PREFIX);
         try {
-            long bytes = spool(state, incoming, syncs, fits);
-            if (check != null && !fits.test(bytes)) {
-                Files.delete(incoming);
-                throw check.reject(bytes + state.transferTo(OutputStream.nullOutputStream()), besideAnother);
+            TableFiles tables = engine.tableFiles()
+                    .filter(own -> isRows && ReceivedRows.hasNoKeys(engine) && own.canShare(incoming))
+                    .orElse(null);
+            SpaceCheck check = space;
+            Meter meter =
+                    new Meter(check == null ? bytes -> true : check.measure(tables != null), progress, start.length);
+            InputStream content =
+                    new SequenceInputStream(new ByteArrayInputStream(start), TransferProgress.counting(state, meter));
+            Path file = incoming.resolve(isRows ? ReceivedRows.FILE : "db");
+            try (SyncedFile out = new SyncedFile(file)) {
+                if (isRows) {
+                    RowStream.Reader rows = new RowStream.Reader(content);
+                    progress.expect(rows.estimatedBytes());
+                    checkIndex(ReceivedRows.save(rows, out, incoming, tables), snapshot.mark());
+                } else {
+                    copy(content, out);
+                }
+                out.finish(syncs);
+            } catch (NoSpaceException e) {
+                DurableFiles.deleteTree(incoming);
+                long bytes = meter.bytes + state.transferTo(OutputStream.nullOutputStream());
+                throw Objects.requireNonNull(check).reject(bytes, tables != null, besideAnother);
             }
-            check(incoming, snapshot.mark());
-            DurableFiles.replace(incoming, target);
-            LOG.atInfo().addKeyValue("path", target).addKeyValue("bytes", bytes).log("saved database snapshot to disk");
+            Path target = isRows ? keepRows(incoming, snapshot.index()) : keepFile(file, snapshot.mark());
+            LOG.atInfo()
+                    .addKeyValue("path", target)
+                    .addKeyValue("bytes", meter.bytes)
+                    .log("saved database snapshot to disk");
+        } catch (UncheckedIOException e) {
+            throw new IOException(FailureText.of(Objects.requireNonNullElse(e.getCause(), e)), e);
         } catch (SnapshotException | StorageException e) {
             throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + FailureText.of(e), e);
         } finally {
-            Files.deleteIfExists(incoming);
+            DurableFiles.deleteTree(incoming);
         }
     }
 
-    /** Returns the number of bytes read. Stops as soon as they do not fit. */
-    private static long spool(InputStream state, Path file, SyncTimer syncs, LongPredicate fits) throws IOException {
-        long bytes = 0;
+    private static void copy(InputStream content, OutputStream out) throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
-        try (FileChannel target = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            for (int read = state.read(chunk); read >= 0; read = state.read(chunk)) {
-                if (!fits.test(bytes + read)) {
-                    return bytes + read;
-                }
-                ByteBuffer rest = ByteBuffer.wrap(chunk, 0, read);
-                while (rest.hasRemaining()) {
-                    bytes += target.write(rest);
-                }
+        for (int read = content.read(chunk); read >= 0; read = content.read(chunk)) {
+            out.write(chunk, 0, read);
+        }
+    }
+
+    private static final class NoSpaceException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Counts the received bytes, and ends the transfer as soon as they do not fit. */
+    private static final class Meter implements LongConsumer {
+        private final LongPredicate fits;
+        private final TransferProgress.Step progress;
+        private long bytes;
+
+        Meter(LongPredicate fits, TransferProgress.Step progress, long bytes) {
+            this.bytes = bytes;
+            this.fits = fits;
+            this.progress = progress;
+        }
+
+        @Override
+        public void accept(long count) {
+            bytes += count;
+            progress.advance(count);
+            if (!fits.test(bytes)) {
+                throw new NoSpaceException();
             }
+        }
+    }
+
+    /** A new file that is synced while it grows. */
+    private static final class SyncedFile extends OutputStream {
+        private final FileChannel channel;
+        private long unsyncedBytes;
+
+        SyncedFile(Path file) throws IOException {
+            channel = DurableFiles.openPrivate(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) throws IOException {
+            ByteBuffer rest = ByteBuffer.wrap(source, offset, length);
+            while (rest.hasRemaining()) {
+                unsyncedBytes += channel.write(rest);
+            }
+            if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+                channel.force(false);
+                unsyncedBytes = 0;
+            }
+        }
+
+        void finish(SyncTimer syncs) throws IOException {
             Runnable synced = syncs.start();
-            target.force(true);
+            channel.force(true);
             synced.run();
         }
-        return bytes;
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
     }
 
-    /**
-     * Verifies the file, and that the content has the announced index. Otherwise entries would be skipped or applied
-     * twice.
-     */
-    private void check(Path file, SnapshotMark mark) {
+    /** An earlier snapshot with this index has the same state, and stays: the log may start at it already. */
+    private Path keepRows(Path incoming, long index) throws IOException {
+        Path target = path(index, ROWS);
+        DurableFiles.syncDirectory(incoming);
+        synchronized (renaming) {
+            if (Files.exists(target)) {
+                DurableFiles.syncDirectory(folder());
+            } else {
+                DurableFiles.replace(incoming, target);
+            }
+        }
+        return target;
+    }
+
+    private Path keepFile(Path file, SnapshotMark mark) throws IOException {
         try (SnapshotFile content = open(file)) {
             for (String needed : List.of(Buckets.KEY.name(), Buckets.META.name())) {
                 if (!content.buckets().contains(needed)) {
                     throw new SnapshotException("bucket " + needed + " is missing", null);
                 }
             }
-            long index = index(content);
-            if (index != mark.index()) {
-                throw new SnapshotException("its content has index " + index, null);
-            }
+            checkIndex(index(content), mark);
+        }
+        Path target = path(mark.index(), FILE);
+        DurableFiles.replace(file, target);
+        return target;
+    }
+
+    /** With another index than the announced one, entries would be skipped or applied twice. */
+    private static void checkIndex(long index, SnapshotMark mark) {
+        if (index != mark.index()) {
+            throw new SnapshotException("its content has index " + index, null);
+        }
+    }
+
+    static long index(Bytes stored) {
+        try {
+            return Buckets.longValue(stored);
+        } catch (IllegalArgumentException e) {
+            throw new SnapshotException("its applied index is malformed", e);
         }
     }
 
@@ -187,11 +303,9 @@ public final class ReceivedSnapshots implements AutoCloseable {
         try (Cursor rows = content.scan(Buckets.META.name())) {
             while (rows.next()) {
                 if (rows.key().equals(Buckets.CONSISTENT_INDEX)) {
-                    return Buckets.longValue(rows.value());
+                    return index(rows.value());
                 }
             }
-        } catch (IllegalArgumentException e) {
-            throw new SnapshotException("its applied index is malformed", e);
         }
         return 0;
     }
@@ -205,23 +319,69 @@ public final class ReceivedSnapshots implements AutoCloseable {
     }
 
     /**
-     * Opens a received snapshot. Verifies it again.
+     * Verifies a received snapshot again, and changes nothing.
      *
-     * @return the snapshot; the caller closes it
-     * @throws SnapshotException if the file does not exist or is corrupt
+     * @throws SnapshotException if it does not exist or is corrupt
      */
-    public SnapshotFile open(long index) {
-        Path file;
+    public void verify(long index, StorageEngine engine) {
+        Path found = find(index);
+        if (Files.isDirectory(found)) {
+            ReceivedRows.verify(found, engine);
+        } else {
+            open(found).close();
+        }
+    }
+
+    /**
+     * Verifies a received snapshot again, and {@linkplain StoreReplacement#install installs} it.
+     *
+     * @param around runs the task that changes the store, once the snapshot is verified
+     * @throws SnapshotException if it does not exist or is corrupt
+     */
+    public void install(
+            StorageEngine engine, SnapshotMark mark, TransferProgress.Step progress, Consumer<Runnable> around) {
+        Path found = find(mark.index());
+        if (Files.isDirectory(found)) {
+            ReceivedRows.install(found, engine, mark, progress, around);
+            return;
+        }
+        try (SnapshotFile file = open(found)) {
+            progress.expect(file.sizeBytes());
+            around.accept(
+                    () -> StoreReplacement.begin(engine, mark, bytes -> {}).takeAll(file, progress::counting));
+        }
+    }
+
+    private Path find(long index) {
         try {
-            file = path(index);
+            Path file = path(index, FILE);
+            Path found = Files.exists(file) ? file : path(index, ROWS);
+            if (!Files.exists(found)) {
+                throw new SnapshotException(
+                        "failed to find database snapshot file (snap: snapshot file doesn't exist): " + file, null);
+            }
+            return found;
         } catch (IOException e) {
             throw new SnapshotException("cannot create a temporary directory", e);
         }
-        if (!Files.exists(file)) {
-            throw new SnapshotException(
-                    "failed to find database snapshot file (snap: snapshot file doesn't exist): " + file, null);
+    }
+
+    private static Matcher name(Path file) {
+        return NAME.matcher(String.valueOf(file.getFileName()));
+    }
+
+    /** A directory loses its name first, so that no incomplete one is taken for a snapshot. */
+    private void remove(Path snapshot) throws IOException {
+        synchronized (renaming) {
+            if (Files.isDirectory(snapshot)) {
+                Path discarded = snapshot.resolveSibling(TEMPORARY_PREFIX + snapshot.getFileName());
+                DurableFiles.deleteTree(discarded);
+                DurableFiles.replace(snapshot, discarded);
+                DurableFiles.deleteTree(discarded);
+            } else {
+                Files.deleteIfExists(snapshot);
+            }
         }
-        return open(file);
     }
 
     /**
@@ -232,9 +392,9 @@ public final class ReceivedSnapshots implements AutoCloseable {
     public void removeUpTo(long index) {
         try {
             for (Path file : files()) {
-                Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
+                Matcher name = name(file);
                 if (name.matches() && Long.compareUnsigned(Long.parseUnsignedLong(name.group(1), 16), index) <= 0) {
-                    Files.deleteIfExists(file);
+                    remove(file);
                 }
             }
         } catch (IOException e) {
@@ -258,8 +418,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
                     .addKeyValue("consistent-index", applied)
                     .addKeyValue("snapshot-index", logSnapshot.index())
                     .log("recovering from snapshot backend");
-            try (SnapshotFile file = open(logSnapshot.index())) {
-                StoreReplacement.install(engine, logSnapshot, file);
+            try (TransferProgress.Step untimed = new TransferProgress(() -> 0).begin("", "")) {
+                install(engine, logSnapshot, untimed, Runnable::run);
             } catch (SnapshotException e) {
                 throw new SnapshotException(
                         "the log starts at the snapshot with index " + logSnapshot.index()
@@ -272,7 +432,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
         try {
             for (Path file : files()) {
                 if (String.valueOf(file.getFileName()).startsWith(TEMPORARY_PREFIX)) {
-                    Files.deleteIfExists(file);
+                    DurableFiles.deleteTree(file);
                 }
             }
         } catch (IOException e) {
@@ -293,8 +453,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    private Path path(long index) throws IOException {
-        return folder().resolve(String.format(Locale.ROOT, "%016x.snap.db", index));
+    private Path path(long index, String suffix) throws IOException {
+        return folder().resolve(String.format(Locale.ROOT, "%016x%s", index, suffix));
     }
 
     private synchronized Path folder() throws IOException {

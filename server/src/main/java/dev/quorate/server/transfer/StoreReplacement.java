@@ -13,6 +13,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +34,14 @@ public final class StoreReplacement {
             Set.of(Buckets.CONSISTENT_INDEX, Buckets.TERM, Buckets.CONF_STATE);
 
     private final StorageEngine engine;
-    private final long mark;
+    private final SnapshotMark snapshot;
     private final LongConsumer progress;
     private final WriteBatch batch = new WriteBatch();
     private long writtenBytes;
 
-    /**
-     * Creates a replacement.
-     *
-     * @param mark durability mark of the batches
-     */
-    private StoreReplacement(StorageEngine engine, long mark, LongConsumer progress) {
+    private StoreReplacement(StorageEngine engine, SnapshotMark snapshot, LongConsumer progress) {
         this.engine = engine;
-        this.mark = mark;
+        this.snapshot = snapshot;
         this.progress = progress;
     }
 
@@ -71,16 +67,30 @@ public final class StoreReplacement {
 
     /** Installs a snapshot, and reports the size of the rows written so far after each batch. */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file, LongConsumer progress) {
+        begin(engine, snapshot, progress).takeAll(file, UnaryOperator.identity());
+    }
+
+    /** Removes the applied index from the store. The caller takes each bucket, and then calls {@link #complete}. */
+    static StoreReplacement begin(StorageEngine engine, SnapshotMark snapshot, LongConsumer progress) {
         engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
-        StoreReplacement rows = new StoreReplacement(engine, snapshot.index(), progress);
-        rows.batch().delete(Buckets.META, Buckets.CONSISTENT_INDEX);
+        StoreReplacement rows = new StoreReplacement(engine, snapshot, progress);
+        rows.batch.delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();
+        return rows;
+    }
+
+    /** Takes each bucket from a file, and completes the installation. */
+    void takeAll(SnapshotFile file, UnaryOperator<Cursor> counting) {
         for (Bucket bucket : Buckets.ALL) {
-            rows.take(file, bucket);
+            take(bucket, file.buckets().contains(bucket.name()) ? counting.apply(file.scan(bucket.name())) : null);
         }
+        complete();
+    }
+
+    /** Writes index, term and configuration, and makes the new content durable. */
+    void complete() {
         ConfState members = snapshot.confState();
-        rows.batch()
-                .put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(snapshot.index()))
+        batch.put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(snapshot.index()))
                 .put(Buckets.META, Buckets.TERM, Buckets.longBytes(snapshot.term()))
                 .put(
                         Buckets.META,
@@ -92,7 +102,7 @@ public final class StoreReplacement {
                                         members.learnersNext(),
                                         members.autoLeave())
                                 .encode());
-        rows.write();
+        write();
         engine.flush();
     }
 
@@ -100,16 +110,10 @@ public final class StoreReplacement {
      * Replaces the content of a bucket by that of the snapshot, except for index, term and configuration. The last rows
      * are still in {@link #batch} afterwards.
      *
-     * @param file the snapshot; if it lacks the bucket, all rows of the bucket are deleted
+     * @param wanted the rows of the snapshot, which are closed; null to delete all rows of the bucket
      */
-    private void take(SnapshotFile file, Bucket bucket) {
-        if (!file.buckets().contains(bucket.name())) {
-            try (StoredRows stored = new StoredRows(bucket)) {
-                merge(null, stored, bucket);
-            }
-            return;
-        }
-        try (Cursor wanted = file.scan(bucket.name());
+    void take(Bucket bucket, @Nullable Cursor wanted) {
+        try (wanted;
                 StoredRows stored = new StoredRows(bucket)) {
             merge(wanted, stored, bucket);
         }
@@ -187,13 +191,8 @@ public final class StoreReplacement {
         }
     }
 
-    /** Returns the next batch. The caller may add rows to it. */
-    private WriteBatch batch() {
-        return batch;
-    }
-
     private void write() {
-        engine.write(batch, mark);
+        engine.write(batch, snapshot.index());
         writtenBytes += batch.sizeBytes();
         progress.accept(writtenBytes);
         batch.clear();

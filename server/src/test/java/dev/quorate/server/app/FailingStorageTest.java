@@ -14,9 +14,11 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.raft.spi.NoPeerCalls;
 import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.transfer.OutgoingSnapshot;
+import dev.quorate.server.transfer.TransferProgress;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -116,8 +118,14 @@ class FailingStorageTest {
                 getClass().getClassLoader(), new Class<?>[] {SnapshotFormat.class}, (proxy, method, arguments) -> {
                     throw planted;
                 });
-        try (OutgoingSnapshot snapshot =
-                new OutgoingSnapshot(test.engine.snapshot(), format, () -> {}, test.fault::complete)) {
+        try (OutgoingSnapshot snapshot = new OutgoingSnapshot(
+                test.engine.snapshot(),
+                0,
+                format,
+                new NoPeerCalls(),
+                new TransferProgress(() -> 0),
+                () -> {},
+                test.fault::complete)) {
             assertThatThrownBy(snapshot::open).hasCause(planted);
         }
         assertFailed();

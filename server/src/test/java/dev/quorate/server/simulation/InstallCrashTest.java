@@ -7,33 +7,37 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.raft.simulation.Crash;
 import dev.quorate.raft.simulation.SimulatedProcess;
 import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.NoPeerCalls;
+import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
+import dev.quorate.server.transfer.TransferProgress;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Crashes the process at each step of a snapshot installation. After each crash, storage keeps any prefix of the
  * batches that were not flushed. It must then hold the old content, the new content, or no applied index. The restarted
  * process must end up with the new content.
  */
+@Tag("slow")
 class InstallCrashTest {
     private static final RowFiles FORMAT = new RowFiles();
     private static final int ROWS = 6;
@@ -100,8 +104,11 @@ class InstallCrashTest {
         return content;
     }
 
-    @Test
-    void recoversFromACrashAtEachStep(@TempDir Path folder) throws IOException {
+    /** A member without keys receives tables. It may get keys before it installs them. */
+    @ParameterizedTest
+    @CsvSource({"false,true,true", "true,true,true", "true,false,true", "true,false,false"})
+    void recoversFromACrashAtEachStep(
+            boolean asRows, boolean keysAtTransfer, boolean keysAtInstall, @TempDir Path folder) throws IOException {
         MapStorageEngine sender = new MapStorageEngine(Buckets.ALL);
         sender.write(state(NEW, 3, "n"), NEW);
         Map<String, Bytes> wanted = content(sender);
@@ -109,9 +116,13 @@ class InstallCrashTest {
         for (int step = 1; crashed; step++) {
             int keeps = 0;
             do {
-                send(sender, folder);
                 SimulatedStorage storage = new SimulatedStorage();
-                storage.add(state(OLD, 0, "o"), OLD);
+                if (keysAtTransfer) {
+                    storage.add(state(OLD, 0, "o"), OLD);
+                    storage.flush(1);
+                }
+                send(sender, asRows, folder, new SimulatedEngine(new Installer(0), storage));
+                storage.add(keysAtInstall ? state(OLD, 0, "o") : new WriteBatch(), OLD);
                 storage.flush(1);
                 Map<String, Bytes> old = content(storage.open());
                 crashed = install(folder, new Installer(step), storage);
@@ -133,10 +144,15 @@ class InstallCrashTest {
         }
     }
 
-    private static void send(MapStorageEngine sender, Path folder) throws IOException {
-        try (StorageSnapshot rows = sender.snapshot();
-                InputStream content = FORMAT.image(rows, Buckets.ALL).content()) {
-            Files.write(folder.resolve(String.format(Locale.ROOT, "%016x.snap.db", NEW)), content.readAllBytes());
+    private static void send(MapStorageEngine sender, boolean asRows, Path folder, SimulatedEngine receiver)
+            throws IOException {
+        TransferProgress progress = new TransferProgress(() -> 0);
+        try (OutgoingSnapshot rows = new OutgoingSnapshot(
+                        sender.snapshot(), 0, FORMAT, new NoPeerCalls(), progress, () -> {}, cause -> {});
+                InputStream content = asRows ? rows.openRows() : rows.open();
+                TransferProgress.Step step = progress.begin("", "receiving")) {
+            ReceivedSnapshots.in(folder, FORMAT)
+                    .receive(new Snapshot(MARK, Bytes.EMPTY), content, receiver, () -> () -> {}, step);
         }
     }
 

@@ -65,7 +65,7 @@ final class InstallFaults {
                 .term(leader.status().term())
                 .snapshot(state.snapshot())
                 .build();
-        try (PeerTransport.SnapshotState rows = state.state();
+        try (PeerTransport.SnapshotState rows = new EitherForm(message, state.state());
                 InputStream content = rows.open()) {
             receiver.receiveSnapshot(message, content);
         } catch (IOException e) {

@@ -163,7 +163,7 @@ final class ServerProcess extends SimulatedProcess {
 
         @Override
         public void sendSnapshot(Message message, SnapshotState state) {
-            network.sendSnapshot(message, state);
+            network.sendSnapshot(message, new EitherForm(message, state));
         }
 
         @Override

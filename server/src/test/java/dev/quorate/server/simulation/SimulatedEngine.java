@@ -5,10 +5,12 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.api.storage.TableFiles;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.raft.simulation.SimulatedProcess;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,11 @@ final class SimulatedEngine implements StorageEngine {
         } finally {
             writing--;
         }
+    }
+
+    @Override
+    public Optional<TableFiles> tableFiles() {
+        return Optional.of(new SimulatedTables(this));
     }
 
     @Override

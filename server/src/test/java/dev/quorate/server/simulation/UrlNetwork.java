@@ -260,7 +260,7 @@ final class UrlNetwork {
             Runnable arrive = () -> {
                 boolean saved = false;
                 try {
-                    saved = !process.isDead() && target.save(this, message, state);
+                    saved = !process.isDead() && target.save(this, message, new EitherForm(message, state));
                 } finally {
                     boolean arrived = saved;
                     carry(process, process, () -> ended(message, state, arrived), () -> {});

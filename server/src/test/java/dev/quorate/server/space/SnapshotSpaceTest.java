@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.transfer.ReceivedSnapshots;
+import dev.quorate.server.transfer.TransferProgress;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,8 +52,12 @@ class SnapshotSpaceTest {
         ReceivedSnapshots received = ReceivedSnapshots.in(folder, null);
         received.checkSpace(space());
         Snapshot snapshot = new Snapshot(new SnapshotMark(7, 1, ConfState.EMPTY), Bytes.EMPTY);
-        assertThatThrownBy(
-                        () -> received.receive(snapshot, new ByteArrayInputStream(new byte[mib * MIB]), () -> () -> {}))
+        assertThatThrownBy(() -> received.receive(
+                        snapshot,
+                        new ByteArrayInputStream(new byte[mib * MIB]),
+                        engine,
+                        () -> () -> {},
+                        new TransferProgress(() -> 0).begin("", "")))
                 .hasMessageContaining(outcome);
     }
 
@@ -73,6 +78,13 @@ class SnapshotSpaceTest {
     void countsThePresentStoreAsTheSecondCopy() {
         store(4);
         receive(4, FITS);
+    }
+
+    @Test
+    void needsNoSecondCopyOfFilesThatTheStoreAdopts() {
+        assertThat(space().measure(true).test(5 * MIB)).isTrue();
+        assertThat(space().measure(true).test(6 * MIB)).isFalse();
+        assertThat(space().reject(6 * MIB, true, true)).hasMessageContaining("and a margin need 6815744 bytes");
     }
 
     @Test
@@ -112,7 +124,7 @@ class SnapshotSpaceTest {
         store(4);
         space.checkReplacement();
 
-        assertThat(space.reject(9 * MIB, false)).hasMessageEndingWith("restart this member; " + kept);
+        assertThat(space.reject(9 * MIB, false, false)).hasMessageEndingWith("restart this member; " + kept);
         assertThat(space.problems())
                 .hasSize(2)
                 .allSatisfy(problem -> assertThat(problem.toString()).contains("; " + kept));

@@ -20,50 +20,52 @@ import org.rocksdb.SstFileWriter;
 final class SortedTables {
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private final RocksDB db;
     private final Options options;
-    private final String file;
     private final ByteBuffer keyBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private long rowBytes;
 
-    SortedTables(RocksDB db, Options options, Path directory) {
-        this.db = db;
+    SortedTables(Options options) {
         this.options = options;
-        this.file = directory.resolve("loading.tmp").toString();
     }
 
-    /** Adds all rows of a cursor, and returns the length of their keys and values. */
-    long add(Bucket bucket, Cursor rows) throws RocksDBException, IOException {
-        try (EnvOptions writing = new EnvOptions().setBytesPerSync(options.bytesPerSync());
-                IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
-            boolean more = rows.next();
-            while (more) {
-                try (SstFileWriter table = new SstFileWriter(writing, options)) {
-                    table.open(file);
-                    long end = rowBytes + options.targetFileSizeBase();
-                    while (more && rowBytes < end) {
-                        put(table, bucket, rows.key(), rows.value());
-                        more = rows.next();
-                    }
-                    table.finish();
-                }
-                ingest(moving);
-            }
+    /** Adds all rows of a cursor to the store in a directory, and returns the length of their keys and values. */
+    long add(RocksDB db, Path directory, Bucket bucket, Cursor rows) throws RocksDBException, IOException {
+        Path file = directory.resolve("loading.tmp");
+        boolean more = rows.next();
+        while (more) {
+            more = write(bucket, rows, file);
+            ingest(db, List.of(file.toString()), true);
         }
-        Files.deleteIfExists(Path.of(file)); // left by a copy
+        Files.deleteIfExists(file); // left by a copy
         return rowBytes;
     }
 
+    /** Writes and syncs one table, from the current row of a cursor on. Returns whether rows are left. */
+    boolean write(Bucket bucket, Cursor rows, Path file) throws RocksDBException {
+        try (EnvOptions writing = new EnvOptions().setBytesPerSync(options.bytesPerSync());
+                SstFileWriter table = new SstFileWriter(writing, options)) {
+            table.open(file.toString());
+            long end = rowBytes + options.targetFileSizeBase();
+            boolean more = true;
+            while (more && rowBytes < end) {
+                put(table, bucket, rows.key(), rows.value());
+                more = rows.next();
+            }
+            table.finish();
+            return more;
+        }
+    }
+
     /** RocksDB moves a table by a hard link, and copies it instead only after some of the errors that refuse links. */
-    private void ingest(IngestExternalFileOptions moving) throws RocksDBException {
-        try {
-            db.ingestExternalFile(List.of(file), moving);
+    static void ingest(RocksDB db, List<String> files, boolean move) throws RocksDBException {
+        try (IngestExternalFileOptions how = new IngestExternalFileOptions().setMoveFiles(move)) {
+            db.ingestExternalFile(files, how);
         } catch (RocksDBException e) {
-            if (!moving.moveFiles()) {
+            if (!move) {
                 throw e;
             }
-            db.ingestExternalFile(List.of(file), moving.setMoveFiles(false)); // reports errors that are not about links
+            ingest(db, files, false); // reports errors that are not about links
         }
     }
 

@@ -132,8 +132,19 @@ class SnapshotTransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"h2,h2", "h2,rocksdb", "h2,memory", "rocksdb,h2", "rocksdb,rocksdb", "memory,rocksdb", "memory,memory"})
-    void bringsLaggingMemberUpToDate(String from, String to) throws IOException {
+    @CsvSource({
+        "h2,h2,db",
+        "h2,rocksdb,db",
+        "h2,memory,db",
+        "rocksdb,h2,db",
+        "rocksdb,rocksdb,db",
+        "memory,rocksdb,db",
+        "memory,memory,db",
+        "rocksdb,bbolt,rows",
+        "bbolt,h2,rows",
+        "h2,rocksdb,rows"
+    })
+    void bringsLaggingMemberUpToDate(String from, String to, String form) throws IOException {
         long seed = from.hashCode() * 31L + to.hashCode();
         CommittedLog history = history(seed);
         try (StorageEngine sourceEngine = TestMember.open(from, work.resolve("source"));
@@ -146,8 +157,8 @@ class SnapshotTransferTest {
             source.apply(history.from(source.machine.appliedIndex() + 1), 20);
             source.awaitCompacted();
 
-            Snapshot snapshot = source.sendSnapshotTo(target);
-            assertThat(files()).containsExactly(String.format(Locale.ROOT, "%016x.snap.db", history.lastIndex()));
+            Snapshot snapshot = form.equals("rows") ? source.sendRowsTo(target) : source.sendSnapshotTo(target);
+            assertThat(files()).containsExactly(String.format(Locale.ROOT, "%016x.snap.%s", history.lastIndex(), form));
             assertThat(target.machine.appliedIndex()).isLessThan(snapshot.index());
             target.install(snapshot);
 

@@ -28,6 +28,7 @@ import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,8 +117,19 @@ final class TestMember implements AutoCloseable {
 
     /** Sends a snapshot to another member, which receives it but does not install it yet. */
     Snapshot sendSnapshotTo(TestMember other) throws IOException {
+        return send(other, false);
+    }
+
+    /** Sends a snapshot in the form that members of Quorate agree on. */
+    Snapshot sendRowsTo(TestMember other) throws IOException {
+        return send(other, true);
+    }
+
+    private Snapshot send(TestMember other, boolean asRows) throws IOException {
         StateSnapshot state = machine.takeSnapshot();
-        try (InputStream content = state.state().open()) {
+        try (InputStream content = asRows
+                ? ((OutgoingSnapshot) state.state()).openRows()
+                : state.state().open()) {
             other.machine.receiveSnapshot(state.snapshot(), content);
         } finally {
             state.state().close();

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ public abstract class SnapshotSender {
     private final SnapshotState state;
     private final RemotePeer peer;
     private final PeerObserver observer;
+    private long bytes = -1; // of the content; negative while it is not known
     private volatile boolean cancelled;
     private volatile @Nullable Thread thread;
 
@@ -75,9 +77,10 @@ public abstract class SnapshotSender {
         observer.snapshotSendStarted(peer.id());
         boolean sent = false;
         try {
-            log("sending database snapshot", null);
             throwIfCancelled();
-            try (InputStream content = state.open()) {
+            try (InputStream content = open()) {
+                log("sending database snapshot", null);
+                throwIfCancelled();
                 send(message, content);
             }
             sent = true;
@@ -92,6 +95,15 @@ public abstract class SnapshotSender {
             observer.snapshotSent(peer.id(), Nanos.since(startNanos), sent);
         }
         return sent;
+    }
+
+    private InputStream open() throws IOException {
+        Optional<InputStream> agreed = state.openFor(peer.id());
+        if (agreed.isPresent()) {
+            return agreed.get();
+        }
+        bytes = state.length();
+        return state.open();
     }
 
     /**
@@ -115,18 +127,22 @@ public abstract class SnapshotSender {
      */
     protected final long copy(InputStream content, ChunkWriter writer) throws IOException, InterruptedException {
         long length = 0;
-        byte[] chunk = content.readNBytes(CHUNK_BYTES);
-        while (chunk.length > 0) {
+        for (Bytes chunk = read(content); !chunk.isEmpty(); chunk = read(content)) {
             throwIfCancelled();
-            length += chunk.length;
-            writer.write(Bytes.wrap(chunk));
-            observer.sent(peer.id(), chunk.length);
-            chunk = content.readNBytes(CHUNK_BYTES);
+            length += chunk.length();
+            writer.write(chunk);
+            observer.sent(peer.id(), chunk.length());
         }
-        if (length != state.length()) {
-            throw new IOException("snapshot has " + length + " bytes instead of " + state.length());
+        if (bytes >= 0 && length != bytes) {
+            throw new IOException("snapshot has " + length + " bytes instead of " + bytes);
         }
+        bytes = length;
         return length;
+    }
+
+    private static Bytes read(InputStream content) throws IOException {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        return Bytes.wrap(chunk, 0, content.readNBytes(chunk, 0, chunk.length));
     }
 
     private void throwIfCancelled() throws IOException {
@@ -140,8 +156,10 @@ public abstract class SnapshotSender {
                 .addKeyValue(
                         "snapshot-index",
                         message.snapshot() == null ? 0 : message.snapshot().index())
-                .addKeyValue("remote-peer-id", Long.toHexString(peer.id()))
-                .addKeyValue("bytes", state.length());
+                .addKeyValue("remote-peer-id", Long.toHexString(peer.id()));
+        if (bytes >= 0) {
+            event = event.addKeyValue("bytes", bytes);
+        }
         (failure == null ? event : event.addKeyValue("error", FailureText.of(failure))).log(text);
     }
 }
