@@ -84,10 +84,7 @@ final class LeaderResponses {
         if (self) {
             return;
         }
-        boolean sent = true;
-        while (sent) {
-            sent = replicator.maybeSendAppend(from, progress, false);
-        }
+        replicator.sendAll(from, progress);
         if (from == state.leadTransferee() && progress.match() == state.log().lastIndex()) {
             replicator.sendTimeoutNow(from);
         }

@@ -65,6 +65,26 @@ public interface LogStorage {
     List<Entry> entries(long from, long endExclusive, long bytesMax);
 
     /**
+     * Returns entries that were dropped, for a follower, if the driver can get them back from a disk.
+     *
+     * @param from index of the first entry, below {@link #firstIndex}
+     * @return null if the follower needs a snapshot. Empty if it has to wait; the driver then calls
+     *     {@link RaftCore#sendMore} when the entries are there
+     */
+    default @Nullable List<Entry> droppedEntries(long memberId, long from) {
+        return null;
+    }
+
+    /**
+     * Returns the term of an entry that was dropped. It is known for the entry before any {@link #droppedEntries}.
+     *
+     * @return its term, or {@link #COMPACTED}
+     */
+    default long droppedTerm(long index) {
+        return COMPACTED;
+    }
+
+    /**
      * Returns a snapshot for a follower that needs dropped entries.
      *
      * @return the snapshot; null if it is temporarily unavailable, and the core will retry

@@ -65,6 +65,17 @@ final class LogView {
         return index > lastIndex() ? LogStorage.UNAVAILABLE : storage.term(index);
     }
 
+    long termEvenIfDropped(long index) {
+        long term = term(index);
+        return term == LogStorage.COMPACTED ? storage.droppedTerm(index) : term;
+    }
+
+    /** See {@link LogStorage#droppedEntries}. */
+    @Nullable
+    List<Entry> droppedEntries(long memberId, long from) {
+        return storage.droppedEntries(memberId, from);
+    }
+
     long lastTerm() {
         long term = term(lastIndex());
         if (term < 0) {
@@ -127,7 +138,7 @@ final class LogView {
     long findConflict(long term, long index) {
         long at = index;
         while (at > 0) {
-            long ours = term(at);
+            long ours = termEvenIfDropped(at);
             if (ours < 0 || ours <= term) {
                 return at;
             }

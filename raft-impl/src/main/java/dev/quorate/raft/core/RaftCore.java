@@ -2,6 +2,7 @@
 package dev.quorate.raft.core;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.core.tracker.Progress;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfChangeV2;
 import dev.quorate.raft.spi.ConfState;
@@ -31,6 +32,7 @@ public final class RaftCore {
     private final NodeState state;
     private final Roles roles;
     private final ReadyBuilder readies;
+    private final Replicator replicator;
     private final Elections elections;
     private final Membership membership;
     private final Proposals proposals;
@@ -54,7 +56,7 @@ public final class RaftCore {
         state = new NodeState(settings, new LogView(storage, settings.applyBytesMax()), random, listener);
         OutgoingMessages outbox = new OutgoingMessages(state);
         Appender appender = new Appender(state, outbox);
-        Replicator replicator = new Replicator(state, outbox);
+        replicator = new Replicator(state, outbox);
         roles = new Roles(state, appender);
         elections = new Elections(state, outbox, roles, replicator);
         membership = new Membership(state, roles, appender, replicator);
@@ -217,6 +219,14 @@ public final class RaftCore {
     /** Makes a follower forget its leader, so that it can grant votes immediately. */
     public void forgetLeader() {
         handle(Message.of(MessageType.FORGET_LEADER).build());
+    }
+
+    /** Lets a leader go on sending to a member that has waited for {@link LogStorage#droppedEntries}. */
+    public void sendMore(long id) {
+        Progress progress = state.isLeader() ? state.tracker().progress().get(id) : null;
+        if (progress != null) {
+            replicator.sendAll(id, progress);
+        }
     }
 
     /** Reports that messages to a member were lost. */

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Sends appends, snapshots and heartbeats to the other members. A member gets a snapshot if the log does not reach back
- * to its next entry.
+ * to its next entry, not even on disk.
  *
  * <p>Source: Raft paper, sections 5.3 and 7; Ongaro thesis, section 10.2; etcd-io/raft v3.7.0, {@code raft.go}.
  */
@@ -41,12 +41,16 @@ final class Replicator {
         }
         LogView log = state.log();
         long prevIndex = progress.next() - 1;
-        long prevTerm = log.term(prevIndex);
-        if (prevTerm < 0) {
-            return maybeSendSnapshot(to, progress);
-        }
+        boolean hasRoom = progress.state() != ProgressState.REPLICATE
+                || !progress.inflights().isFull();
         List<Entry> entries = List.of();
-        if (progress.state() != ProgressState.REPLICATE || !progress.inflights().isFull()) {
+        if (log.term(prevIndex) < 0) {
+            List<Entry> dropped = log.droppedEntries(to, progress.next());
+            if (dropped == null || dropped.isEmpty()) {
+                return dropped == null && maybeSendSnapshot(to, progress);
+            }
+            entries = hasRoom ? dropped : entries;
+        } else if (hasRoom) {
             List<Entry> found =
                     log.entriesFrom(progress.next(), state.settings().messageBytesMax());
             if (found == null) {
@@ -58,7 +62,7 @@ final class Replicator {
             return false;
         }
         outbox.send(outbox.message(MessageType.APPEND, to)
-                .at(prevTerm, prevIndex)
+                .at(log.termEvenIfDropped(prevIndex), prevIndex)
                 .entries(entries)
                 .commit(log.committed()));
         progress.sentEntries(entries.size(), EntrySizes.payload(entries));
@@ -81,6 +85,14 @@ final class Replicator {
         progress.becomeSnapshot(snapshot.index());
         outbox.send(outbox.message(MessageType.SNAPSHOT, to).snapshot(snapshot));
         return true;
+    }
+
+    /** Sends a member all entries that its progress allows. */
+    void sendAll(long to, Progress progress) {
+        boolean sent = true;
+        while (sent) {
+            sent = maybeSendAppend(to, progress, false);
+        }
     }
 
     /** Sends an append to each other member. */

@@ -47,6 +47,11 @@ final class RecordBuffer {
         crc = new Crc32c(crcSoFar);
     }
 
+    /** Returns the CRC of all records so far. */
+    int crcSoFar() {
+        return crc.value();
+    }
+
     int size() {
         return size;
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ final class WalReader {
             ByteBuffer.wrap(RecordBuffer.MARK).order(ByteOrder.LITTLE_ENDIAN).getLong();
 
     private final String name;
-    private final Consumer<Entry> onEntry;
+    private final Visitor onEntry;
     private final Consumer<SnapshotMark> onSnapshot;
     private final List<SnapshotMark> snapshots = new ArrayList<>();
     private long lastIndex;
@@ -51,7 +52,15 @@ final class WalReader {
     private boolean endsWithPadding;
     private boolean crcMatched; // of the record that was read last
 
-    private WalReader(String name, Consumer<Entry> onEntry, Consumer<SnapshotMark> onSnapshot) {
+    private int crcBefore; // the record that was read last
+    private boolean stopped;
+
+    /** Receives an entry, the offset of its record, and the CRC of the log before that record. */
+    interface Visitor {
+        void visit(Entry entry, long offset, int crc);
+    }
+
+    private WalReader(String name, Visitor onEntry, Consumer<SnapshotMark> onSnapshot) {
         this.name = name;
         this.onEntry = onEntry;
         this.onSnapshot = onSnapshot;
@@ -65,15 +74,38 @@ final class WalReader {
      * @throws WalDamagedException if it is corrupt
      */
     static WalReader read(LogFiles files, String name, boolean last, Consumer<Entry> onEntry) throws IOException {
-        WalReader reader = new WalReader(name, onEntry, mark -> {});
+        WalReader reader = new WalReader(name, (entry, offset, crc) -> onEntry.accept(entry), mark -> {});
         reader.readRecords(new FileWindow(files, name, files.size(name)), last);
         return reader;
     }
 
     /** Reads the valid part again, and replays entries and snapshot records in their order. */
     void replay(LogFiles files, WalEntries log) throws IOException {
-        new WalReader(name, entry -> log.add(entry, name), log::addSnapshot)
+        new WalReader(name, (entry, offset, before) -> log.add(entry, name), log::addSnapshot)
                 .readRecords(new FileWindow(files, name, validEnd), false);
+    }
+
+    /** Reads the first bytes of a file, which are known to be whole records. */
+    static void locate(LogFiles files, String name, long size, Visitor onEntry, Consumer<SnapshotMark> onSnapshot)
+            throws IOException {
+        new WalReader(name, onEntry, onSnapshot).readRecords(new FileWindow(files, name, size), false);
+    }
+
+    /**
+     * Reads entries from a record on, while the file may grow.
+     *
+     * @param more returns whether another entry is wanted. It must return false before the durable entries end
+     */
+    static void readFrom(LogFiles files, String name, long offset, int crc, Predicate<Entry> more) throws IOException {
+        WalReader[] reader = new WalReader[1];
+        reader[0] = new WalReader(name, (entry, at, before) -> reader[0].stopped = !more.test(entry), mark -> {});
+        reader[0].validEnd = offset;
+        reader[0].crc = new Crc32c(crc);
+        reader[0].hasCrc = true;
+        reader[0].readRecords(new FileWindow(files, name, files.size(name)), false);
+        if (!reader[0].stopped) {
+            throw new WalDamagedException(name, reader[0].validEnd, "the file ends before its entries");
+        }
     }
 
     private void readRecords(FileWindow file, boolean last) throws IOException {
@@ -102,6 +134,9 @@ final class WalReader {
                 break;
             }
             validEnd = end;
+            if (stopped) {
+                return;
+            }
         }
         dataEnd = file.dataEnd(validEnd);
         if (dataEnd > validEnd && (!last || !interrupted || laterBatchFollows(file))) {
@@ -159,6 +194,7 @@ final class WalReader {
                 return String.format(
                         Locale.ROOT, "CRC mismatch: the record has %08x, its data %08x", sum, next.value());
             }
+            crcBefore = crc.value();
             crc = next;
             crcMatched = true;
             endsWithPadding = false;
@@ -193,7 +229,7 @@ final class WalReader {
             case RecordBuffer.TYPE_ENTRY -> {
                 Entry entry = MessageBytes.readEntry(new ProtoReader(content));
                 lastIndex = entry.index();
-                onEntry.accept(entry);
+                onEntry.visit(entry, validEnd, crcBefore);
             }
             case RecordBuffer.TYPE_STATE -> state = hardState(content);
             case RecordBuffer.TYPE_SNAPSHOT -> {

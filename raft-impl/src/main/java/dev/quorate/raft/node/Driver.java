@@ -33,6 +33,7 @@ final class Driver {
     private final ApplyQueue applyQueue;
     private final SnapshotTrigger snapshots;
     private final SlowFollowers slowFollowers;
+    private final boolean keepsOnDisk;
     private final SnapshotRetries retries;
     private final PeerTransport transport;
     private final ProposalQueue proposals;
@@ -43,7 +44,12 @@ final class Driver {
     private List<Message> deferredResponses =
             new ArrayList<>(); // responses of the log, deferred while a snapshot is being installed
 
-    Driver(RaftConfig config, NodeParts parts, PeerTransport transport) {
+    Driver(
+            RaftConfig config,
+            NodeParts parts,
+            PeerTransport transport,
+            SlowFollowers slowFollowers,
+            boolean keepsOnDisk) {
         this.config = config;
         this.transport = transport;
         core = parts.core();
@@ -52,7 +58,8 @@ final class Driver {
         logStage = parts.logStage();
         applyQueue = parts.applyQueue();
         snapshots = parts.snapshots();
-        slowFollowers = new SlowFollowers(core, config);
+        this.slowFollowers = slowFollowers;
+        this.keepsOnDisk = keepsOnDisk;
         retries = new SnapshotRetries(core, config.times());
         proposals = parts.proposals();
         reads = parts.reads();
@@ -118,7 +125,7 @@ final class Driver {
         }
         LogLimits limits = config.limits();
         long usual = appliedIndex + 1 - limits.catchUpEntries();
-        long needed = slowFollowers.firstNeededIndex();
+        long needed = keepsOnDisk ? Long.MAX_VALUE : slowFollowers.firstNeededIndex();
         if (needed < usual) {
             tail.applied(appliedIndex, needed, limits.catchUpBytes(), limits.transferBytesMax());
         } else {

@@ -13,10 +13,13 @@ import org.apiguardian.api.API;
  * @param catchUpEntries number of applied entries to keep in memory for slow followers
  * @param catchUpBytes a leader keeps more applied entries for a member that lacks them, up to this total size
  * @param catchUpBytesMax fewer applied entries are kept if their total size is above this
- * @param transferBytesMax limit of the applied entries that are kept for followers that are receiving a snapshot
+ * @param transferBytesMax limit of the applied entries in memory for followers that are receiving a snapshot, if the
+ *     log cannot be read
  * @param pendingBytesMax limit of the proposals and entries that are not applied yet; others are dropped
+ * @param room limits the entries that are kept on disk for followers
  */
 @API(status = API.Status.INTERNAL)
+// More than seven components: one per limit
 public record LogLimits(
         long snapshotEntries,
         long snapshotBytes,
@@ -24,7 +27,8 @@ public record LogLimits(
         long catchUpBytes,
         long catchUpBytesMax,
         long transferBytesMax,
-        long pendingBytesMax) {
+        long pendingBytesMax,
+        LogRoom room) {
     /**
      * A member that was killed reads the entries that its storage had not made durable into memory, about twice this
      * size. A small budget lowers it.
@@ -36,6 +40,43 @@ public record LogLimits(
 
     /** Proposals up to this size, such as grants and revocations of leases, may use all of the room. */
     private static final int TINY_BYTES = 1024;
+
+    /** Creates limits with the default room on disk. */
+    public LogLimits(
+            long snapshotEntries,
+            long snapshotBytes,
+            long catchUpEntries,
+            long catchUpBytes,
+            long catchUpBytesMax,
+            long transferBytesMax,
+            long pendingBytesMax) {
+        this(
+                snapshotEntries,
+                snapshotBytes,
+                catchUpEntries,
+                catchUpBytes,
+                catchUpBytesMax,
+                transferBytesMax,
+                pendingBytesMax,
+                LogRoom.DEFAULT);
+    }
+
+    public LogLimits with(LogRoom other) {
+        return new LogLimits(
+                snapshotEntries,
+                snapshotBytes,
+                catchUpEntries,
+                catchUpBytes,
+                catchUpBytesMax,
+                transferBytesMax,
+                pendingBytesMax,
+                other);
+    }
+
+    /** Returns false if {@code catchUpEntries} is an upper limit. */
+    boolean keepsMoreOnDemand() {
+        return catchUpBytes > 0;
+    }
 
     /**
      * Returns the limits for a member.

@@ -51,6 +51,9 @@ final class LogStage {
     private @Nullable SnapshotMark pendingSnapshot;
     private @Nullable Snapshot received;
     private boolean failed;
+    private volatile long keptIndex = Long.MAX_VALUE; // followers need the entries from this one on
+    private volatile long snapshotIndex; // the last local snapshot
+    private long releasedIndex;
     private long installedIndex; // the last received snapshot; local snapshots up to this index are obsolete
 
     /**
@@ -58,10 +61,12 @@ final class LogStage {
      *
      * @param config provides the member id
      * @param state the hard state at the start
+     * @param snapshotIndex the last snapshot in the log
      * @param workers creates the thread
      * @param listener called on the log thread
      */
-    LogStage(RaftLog log, RaftConfig config, HardState state, Workers workers, Listener listener) {
+    LogStage(RaftLog log, RaftConfig config, HardState state, long snapshotIndex, Workers workers, Listener listener) {
+        this.snapshotIndex = snapshotIndex;
         this.log = log;
         this.memberId = config.memberId();
         this.state = state;
@@ -150,6 +155,15 @@ final class LogStage {
         worker.wake();
     }
 
+    /** Keeps entries on disk although a snapshot covers them; {@link Long#MAX_VALUE} for none. */
+    void keepFrom(long index) {
+        boolean releases = index > keptIndex && keptIndex <= snapshotIndex;
+        keptIndex = index;
+        if (releases) {
+            worker.wake();
+        }
+    }
+
     synchronized boolean isIdle() {
         return !urgent;
     }
@@ -203,7 +217,12 @@ final class LogStage {
         }
         if (ownSnapshot != null && ownSnapshot.index() > installedIndex) {
             log.snapshot(ownSnapshot);
-            log.release(ownSnapshot.index());
+            snapshotIndex = ownSnapshot.index();
+        }
+        long unneeded = Math.min(snapshotIndex, keptIndex - 1);
+        if (unneeded > releasedIndex || (ownSnapshot != null && ownSnapshot.index() == snapshotIndex)) {
+            releasedIndex = unneeded;
+            log.release(unneeded);
         }
     }
 

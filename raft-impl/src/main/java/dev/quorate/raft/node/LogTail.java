@@ -29,6 +29,7 @@ final class LogTail implements LogStorage {
     private final TreeMap<Long, ConfState> confStatesByIndex = new TreeMap<>();
     private long snapshotIndex;
     private long applied;
+    private @Nullable OldEntries disk;
 
     /**
      * Creates the tail with the entries that were read at the start. If entries after the snapshot are missing, the
@@ -216,6 +217,20 @@ final class LogTail implements LogStorage {
     @Override
     public @Nullable List<Entry> entries(long from, long endExclusive, long bytesMax) {
         return from < firstIndex() ? null : entries.slice(from, endExclusive, bytesMax);
+    }
+
+    void serveDroppedEntriesFrom(OldEntries source) {
+        disk = source;
+    }
+
+    @Override
+    public @Nullable List<Entry> droppedEntries(long memberId, long from) {
+        return disk == null ? null : disk.entries(memberId, from);
+    }
+
+    @Override
+    public long droppedTerm(long index) {
+        return disk == null ? COMPACTED : Math.max(COMPACTED, disk.term(index));
     }
 
     /**

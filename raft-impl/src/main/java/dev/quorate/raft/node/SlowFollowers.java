@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.core.RaftCore;
+import dev.quorate.raft.core.tracker.ProgressState;
 import dev.quorate.raft.spi.MemberProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.Map;
  * them, however many are written during the transfer. Otherwise the snapshot would be outdated on arrival, and the
  * follower would need another one, as long as clients write fast enough (ADR 0016).
  *
- * <p>Entries are kept while the snapshot is in transit, and then as long as the follower makes progress.
+ * <p>Entries are kept while the snapshot is in transit, and then as long as the follower makes progress. On disk, they
+ * are also kept while it only responds, since a large snapshot takes long to install.
  *
  * <p>Confined to the thread that runs the mailbox.
  *
@@ -30,9 +32,11 @@ final class SlowFollowers {
     private final RaftCore core;
     private final long catchUpEntries;
     private final int waitTicks;
+    private final boolean onDisk;
     private final Map<Long, Follower> followers = new HashMap<>();
 
-    SlowFollowers(RaftCore core, RaftConfig config) {
+    SlowFollowers(RaftCore core, RaftConfig config, boolean onDisk) {
+        this.onDisk = onDisk;
         this.core = core;
         catchUpEntries = config.limits().catchUpEntries();
         waitTicks = (int) (WAIT_MILLIS / config.times().tick().toMillis()) + 1;
@@ -56,6 +60,21 @@ final class SlowFollowers {
         }
     }
 
+    boolean contains(long memberId) {
+        return followers.containsKey(memberId);
+    }
+
+    /** Returns the first entry that a member needs. */
+    long neededIndex(MemberProgress member) {
+        Follower follower = followers.get(member.memberId());
+        if (follower != null) {
+            return Math.max(
+                    follower.nextIndex, member.matchIndex() + 1); // a late rejection may have lowered its next index
+        }
+        // Entries in flight may still be lost.
+        return member.state().equals(ProgressState.REPLICATE.toString()) ? member.matchIndex() + 1 : member.nextIndex();
+    }
+
     /** Returns the first entry that a follower needs; {@link Long#MAX_VALUE} if there is none. */
     long firstNeededIndex() {
         long first = Long.MAX_VALUE;
@@ -74,6 +93,9 @@ final class SlowFollowers {
         followers.keySet().removeIf(id -> members.stream().noneMatch(member -> member.memberId() == id));
         for (MemberProgress member : members) {
             Follower follower = followers.get(member.memberId());
+            if (follower != null && onDisk && member.active()) {
+                follower.ticksLeft = waitTicks;
+            }
             if (follower != null && !isCatchingUp(follower, member.matchIndex())) {
                 followers.remove(member.memberId());
             }

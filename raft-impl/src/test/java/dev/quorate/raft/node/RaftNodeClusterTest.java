@@ -419,6 +419,12 @@ final class RaftNodeClusterTest {
         assertThat(cluster.core(1).appliedIndex()).isEqualTo(34);
 
         assertThat(countSnapshotsWhileSettling(cluster)).isEqualTo(1);
+        for (int i = 0;
+                i < 3;
+                i++) { // the follower drops appends that exceed its backlog, and a heartbeat repeats them
+            cluster.tick(1, 1);
+            assertThat(countSnapshotsWhileSettling(cluster)).isZero();
+        }
         assertThat(cluster.get(3).store().latest())
                 .isEqualTo(cluster.get(1).store().latest());
     }

@@ -14,6 +14,8 @@ import java.util.List;
 public final class SimulatedDisk {
     private final long memberId;
     private final List<Entry> entries = new ArrayList<>(); // after the snapshot
+    private final List<Entry> covered = new ArrayList<>(); // up to the snapshot, and not released yet
+    private long coveredAfterTerm; // term of the entry before those
     private SnapshotMark mark = SnapshotMark.NONE;
     private HardState state = HardState.EMPTY;
     private List<Runnable> recordsInProgress = List.of();
@@ -36,6 +38,7 @@ public final class SimulatedDisk {
     public SimulatedDisk(long memberId, SnapshotMark start) {
         this(memberId);
         mark = start;
+        coveredAfterTerm = start.term();
     }
 
     /**
@@ -136,14 +139,43 @@ public final class SimulatedDisk {
 
     /** Records a snapshot of this member and drops the entries up to it. */
     void note(SnapshotMark noted) {
+        covered.addAll(entries.subList(0, (int) (noted.index() - mark.index())));
         entries.subList(0, (int) (noted.index() - mark.index())).clear();
         mark = noted;
     }
 
     /** Records a received snapshot, which replaces all entries. */
     void install(SnapshotMark noted) {
+        covered.clear();
+        coveredAfterTerm = noted.term();
         entries.clear();
         mark = noted;
+    }
+
+    /** Deletes the entries up to an index. */
+    void release(long index) {
+        while (!covered.isEmpty() && covered.get(0).index() <= index) {
+            coveredAfterTerm = covered.remove(0).term();
+        }
+    }
+
+    /** Returns the first entry that is on the disk, also if a snapshot covers it. */
+    public long firstIndex() {
+        return mark.index() + 1 - covered.size();
+    }
+
+    Entry entry(long index) {
+        return index <= mark.index()
+                ? covered.get((int) (index - firstIndex()))
+                : entries.get((int) (index - mark.index() - 1));
+    }
+
+    /** Like {@link #term}, but also for entries that a snapshot covers. */
+    long oldTerm(long index) {
+        if (index < firstIndex() - 1 || index > lastIndex()) {
+            return -1;
+        }
+        return index < firstIndex() ? coveredAfterTerm : entry(index).term();
     }
 
     void raise(SnapshotMark noted) {

@@ -3,6 +3,7 @@ package dev.quorate.raft.simulation;
 
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -10,9 +11,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** The log of one process of a member. */
 public final class SimulatedLog implements RaftLog {
+    /** Each entry counts as large, so that followers also exceed the room on disk and need a snapshot. */
+    private static final long ENTRY_BYTES = 4 << 20;
+
+    private static final int SPARE_ENTRIES_MAX = 30; // a real log deletes only whole files
+
     private final SimulatedProcess process;
     private final SimulatedDisk disk;
     private final Chance chance;
@@ -84,6 +92,38 @@ public final class SimulatedLog implements RaftLog {
     public void release(long index) {
         rules.require(
                 index <= disk.mark().index(), "the log is truncated only up to its last snapshot", process, index);
+        disk.release(index - chance.dice(2) * chance.dice(SPARE_ENTRIES_MAX));
+    }
+
+    @Override
+    public Optional<LogReader> reader() {
+        return Optional.of(new Reader());
+    }
+
+    private final class Reader implements LogReader {
+        @Override
+        public Optional<Slice> read(long first, long committed, long bytesMax) {
+            process.requireAlive();
+            rules.require(first <= committed, "only committed entries are read", process, first);
+            if (first < disk.firstIndex() || first > disk.lastIndex()) {
+                return Optional.empty();
+            }
+            long last = Math.min(Math.min(committed, disk.lastIndex()), first + chance.dice(8));
+
+            return Optional.of(new Slice(
+                    disk.oldTerm(first - 1),
+                    LongStream.rangeClosed(first, last).mapToObj(disk::entry).toList()));
+        }
+
+        @Override
+        public long term(long index) {
+            return disk.oldTerm(index);
+        }
+
+        @Override
+        public long bytesFrom(long index) {
+            return index < disk.firstIndex() ? Long.MAX_VALUE : (disk.lastIndex() - index) * ENTRY_BYTES;
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@
 package dev.quorate.raft.spi;
 
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
@@ -61,10 +62,19 @@ public interface RaftLog extends AutoCloseable {
     /**
      * Allows the log to delete entries. It may retain some of them.
      *
-     * @param index last entry that is no longer needed; not greater than that of the last {@link #snapshot} or
-     *     {@link #install}
+     * @param index last entry that is no longer needed, which may be lower than in an earlier call; not greater than
+     *     that of the last {@link #snapshot} or {@link #install}
      */
     void release(long index);
+
+    /**
+     * Returns a reader of the entries in this log. With it, a leader serves lagging followers from its disk.
+     *
+     * @return empty if this log cannot be read while it is open
+     */
+    default Optional<LogReader> reader() {
+        return Optional.empty();
+    }
 
     @Override
     void close();

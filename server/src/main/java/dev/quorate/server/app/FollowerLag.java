@@ -21,9 +21,9 @@ final class FollowerLag {
     private final Consensus consensus;
     private final Metrics metrics;
     private final AtomicBoolean sampling = new AtomicBoolean(); // requests must not pile up if the Raft thread hangs
-    private volatile Sample last = new Sample(0, Map.of());
+    private volatile Sample last = new Sample(0, 0, Map.of());
 
-    private record Sample(long term, Map<Long, Double> entries) {}
+    private record Sample(long term, long commitIndex, Map<Long, Double> entries) {}
 
     FollowerLag(Consensus consensus, Metrics metrics) {
         this.consensus = consensus;
@@ -48,7 +48,7 @@ final class FollowerLag {
                 }
             }
         }
-        last = new Sample(status.term(), entries);
+        last = new Sample(status.term(), status.commitIndex(), entries);
     }
 
     private void register(long id) {
@@ -58,6 +58,12 @@ final class FollowerLag {
                 () -> entries(id),
                 "To",
                 Long.toHexString(id));
+    }
+
+    long matchIndex(long id) {
+        Sample sample = last;
+        return sample.commitIndex
+                - sample.entries.getOrDefault(id, (double) sample.commitIndex).longValue();
     }
 
     double entries(long id) {

@@ -28,7 +28,6 @@ public final class MemberProblems {
     private static final int LEADERLESS_ELECTIONS = 4;
     private static final int ELECTIONS_MAX = 3;
     private static final int PAUSES_MAX = 2;
-    private static final long LAG_ENTRIES_MAX = 5000;
 
     private final Member member;
     private final Consensus consensus;
@@ -64,6 +63,8 @@ public final class MemberProblems {
                     "it runs with --force-new-cluster, which removes all other members at each startup")));
         }
         list.watch(checks::raft);
+        LaggingFollowers lag = new LaggingFollowers(checks::followers, environment.clock());
+        list.watch(lag::problems, lag);
         list.watch(checks::resources);
         list.watch(new SpaceProblems(member.state(), environment, freeBytes, reserveBytes)::problems);
         list.watch(() -> peers.problems(membership));
@@ -94,14 +95,6 @@ public final class MemberProblems {
         if (count > ELECTIONS_MAX) {
             found.add(ProblemCode.QUORUM_ELECTIONS.of("the leader was lost " + count + " times in 15 minutes"));
         }
-        for (var other : member.membership().members()) {
-            double entries = member.lagOf(other.id());
-            if (entries > LAG_ENTRIES_MAX) {
-                found.add(ProblemCode.LAG_FOLLOWER.of(
-                        Long.toHexString(other.id()),
-                        other.name() + " is " + (long) entries + " entries behind the leader"));
-            }
-        }
         for (AlarmMember alarm : member.state().alarms().get(AlarmType.NONE)) {
             var owner = member.membership().member(alarm.memberId());
             String id = Long.toHexString(alarm.memberId());
@@ -112,6 +105,18 @@ public final class MemberProblems {
                                     + " refuses writes"));
         }
         return found;
+    }
+
+    private List<LaggingFollowers.Follower> followers() {
+        List<LaggingFollowers.Follower> followers = new ArrayList<>();
+        for (var other : member.membership().members()) {
+            long match = member.matchIndexOf(other.id());
+            double lag = member.lagOf(other.id());
+            if (lag > 0) {
+                followers.add(new LaggingFollowers.Follower(other.id(), other.name(), match + (long) lag, match));
+            }
+        }
+        return followers;
     }
 
     private List<Problem> resources() {

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.node.LogLimits;
+import dev.quorate.raft.node.LogRoom;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
@@ -46,6 +48,13 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
         return reserveBytes == 0
                 ? Wal.SEGMENT_BYTES
                 : Math.min(Wal.SEGMENT_BYTES, Math.max(1, reserveBytes / 16 / MIB) * MIB);
+    }
+
+    /** Returns the room for entries that a leader keeps for its followers. The store's pending writes come first. */
+    public LogRoom roomBeside(StorageEngine engine) {
+        return new LogRoom(
+                () -> Math.max(engine.sizeOnDisk(), engine.uncompressedSize()),
+                () -> freeBytes.getAsLong() - engine.diskBytesNeeded() - reserveBytes);
     }
 
     /** Lowers the limits for a small volume, so that log files are released in time and pending writes fit. */
