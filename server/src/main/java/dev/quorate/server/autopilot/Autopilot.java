@@ -125,7 +125,7 @@ public final class Autopilot implements AutoCloseable {
         return self.stored();
     }
 
-    /** Returns whether a recovery has skipped a revision. */
+    /** Returns whether the given revision lies in the gap that a recovery has left when it raised the revision. */
     public boolean hasSkipped(long revision) {
         Instance own = self.stored();
         return own != null && own.history().hasSkipped(revision);

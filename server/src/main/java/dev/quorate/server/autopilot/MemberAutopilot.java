@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class MemberAutopilot {
     private static final int ELECTIONS_UNTIL_SETTLED = 5; // without a leader; see JoinDecision.withoutLeader
-    private static final int ELECTIONS_BETWEEN_CHECKS = 5; // of the copies that were set aside
+
+    /** How often the member decides again whether to delete the old data that it has set aside. */
+    private static final int ELECTIONS_BETWEEN_CHECKS = 5;
+
     private static final int TICKS_PER_ELECTION = 4;
 
     private final LocalInstance self;
@@ -92,7 +95,7 @@ public final class MemberAutopilot {
         return CompletableFuture.allOf(published, voting);
     }
 
-    /** Returns the founders of the cluster if the log of this member begins with them, and otherwise none. */
+    /** Returns the members that the first entries of the log must add. Only a founder writes those entries itself. */
     public List<Member> founders() {
         return own.founder() ? own.members() : List.of();
     }

@@ -154,7 +154,7 @@ final class Sentences {
                 "remove that cause, and the autopilot tries again");
     }
 
-    /** Returns an empty text if there are no copies. */
+    /** Names each copy that was set aside, and says whether it may be deleted. Empty if there are no copies. */
     static String spaceOfCopies(SortedMap<String, OldDataDecision> copies) {
         return copies.entrySet().stream()
                 .map(

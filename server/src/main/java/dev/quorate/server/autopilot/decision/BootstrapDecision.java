@@ -56,7 +56,7 @@ public record BootstrapDecision(
      */
     public record KnownData(
             List<Instance> callers, Optional<String> backup, boolean unread, List<KnownSnapshot> files) {
-        /** Returns how the seed objects to a bootstrap. */
+        /** Returns the kind of obstacle that this data is to a bootstrap, or {@code NONE}. */
         public Obstacle.Kind objection() {
             if (callerWithData().isPresent() || backup.isPresent()) {
                 return Obstacle.Kind.BLOCKED;

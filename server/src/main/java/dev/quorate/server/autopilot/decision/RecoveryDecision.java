@@ -180,7 +180,7 @@ public record RecoveryDecision(
         } else if (!survey.refusals().isEmpty()) {
             return new Result(
                     trigger == Trigger.FLAG ? Action.STOP : Action.REFUSE, new Refusal(Reason.OTHER_SETTINGS, ""));
-        } else if (trigger == Trigger.FLAG) { // the flag compares only the seeds, so it need not wait for learners
+        } else if (trigger == Trigger.FLAG) { // learners do not count here, so the answers of all seeds are enough
             return new Result(hasListened || survey.isComplete() ? Action.FORCE : Action.LISTEN, null);
         } else if (!hasListened) {
             return new Result(Action.LISTEN, null);
@@ -247,8 +247,8 @@ public record RecoveryDecision(
 
     /**
      * Refuses if a majority of the voters is reachable, since they can elect a leader. If a membership change may be
-     * uncommitted, the voters before and after it all count towards the size of the cluster. That makes a refusal less
-     * likely, so a cluster that is stuck in such a change can be recovered.
+     * uncommitted, both its old and its new voters count as members. A larger cluster needs a larger majority, so one
+     * that is stuck in such a change can still be recovered.
      */
     private Optional<Refusal> ofMajority(SurvivorLog log, int seedCount, boolean hasMoved) {
         Set<Long> committed = new HashSet<>(log.membersAt(log.commitIndex()).voters());
