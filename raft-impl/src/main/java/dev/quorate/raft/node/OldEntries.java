@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
-import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.core.LogStorage;
 import dev.quorate.raft.core.RaftCore;
@@ -172,7 +171,7 @@ final class OldEntries {
         } catch (UncheckedIOException e) {
             LOG.atWarn()
                     .addKeyValue("to", Long.toHexString(request.memberId))
-                    .addKeyValue("error", FailureText.of(e))
+                    .setCause(e)
                     .log("failed to read entries from the WAL, so the follower gets a snapshot; check the disk");
             return null;
         }
