@@ -182,7 +182,7 @@ final class Driver {
     }
 
     void tick() {
-        slowFollowers.tick();
+        slowFollowers.tick(tail.firstIndex());
         retries.tick();
         snapshots.tick(config.times().tick(), core.appliedIndex());
     }

@@ -85,7 +85,7 @@ final class SlowFollowers {
     }
 
     /** Removes followers that have caught up or make no progress. */
-    void tick() {
+    void tick(long firstInMemory) {
         if (followers.isEmpty()) {
             return;
         }
@@ -96,13 +96,13 @@ final class SlowFollowers {
             if (follower != null && onDisk && member.active()) {
                 follower.ticksLeft = waitTicks;
             }
-            if (follower != null && !isCatchingUp(follower, member.matchIndex())) {
+            if (follower != null && !isCatchingUp(follower, member.matchIndex(), firstInMemory)) {
                 followers.remove(member.memberId());
             }
         }
     }
 
-    private boolean isCatchingUp(Follower follower, long match) {
+    private boolean isCatchingUp(Follower follower, long match, long firstInMemory) {
         if (match >= follower.nextIndex) {
             follower.nextIndex = match + 1;
             follower.inTransit = false;
@@ -112,6 +112,8 @@ final class SlowFollowers {
             return true;
         }
         follower.ticksLeft--;
-        return follower.ticksLeft > 0 && follower.nextIndex + catchUpEntries <= core.appliedIndex();
+        boolean isFar = follower.nextIndex + catchUpEntries <= core.appliedIndex()
+                || (onDisk && follower.nextIndex < firstInMemory);
+        return follower.ticksLeft > 0 && isFar;
     }
 }

@@ -23,7 +23,7 @@ final class SnapshotPacing {
     private static final Logger LOG = Logs.of(SnapshotPacing.class);
     private static final long DELAY_MILLIS_MIN = 60_000; // also how long a follower must keep up to be forgotten
     private static final long RATE_MILLIS = 2_000;
-    private static final int DOUBLINGS_MAX = 16;
+    private static final int DOUBLINGS_MAX = 6;
 
     private static final class Follower {
         private int attempts;
@@ -64,8 +64,9 @@ final class SnapshotPacing {
             LOG.atWarn()
                     .addKeyValue("to", Long.toHexString(memberId))
                     .addKeyValue("delay-seconds", delayMillis / 1000)
-                    .log("a follower is too slow for the writes, so its next snapshot waits for the delay, or until"
-                            + " fewer writes arrive; check its disk, CPU and network");
+                    .log(
+                            "a follower needs another snapshot before it has caught up, so that waits for the delay or for fewer writes;"
+                                    + " check the follower's disk, CPU and network, and this member's free disk space");
         }
         return ticks < follower.dueTick && rate > follower.excessiveRate / 2;
     }

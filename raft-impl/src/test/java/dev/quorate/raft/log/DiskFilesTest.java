@@ -59,7 +59,7 @@ class DiskFilesTest {
             return FileChannel.open(file, options);
         });
         files.create("a", SIZE).close();
-        assertThat(used).containsExactly(StandardOpenOption.WRITE);
+        assertThat(used).containsOnly(StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     @Test

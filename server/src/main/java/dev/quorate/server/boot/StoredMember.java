@@ -269,6 +269,10 @@ record StoredMember(
                         config.storage().dataDir(), config.cluster().autopilot().enabled());
     }
 
+    Volume walVolume() {
+        return dataDir == null ? Volume.UNLIMITED : Volume.of(dataDir.wal(), false);
+    }
+
     /** Opens the log, or creates it. */
     RaftLog openLog(dev.quorate.server.app.Member member, long segmentBytes, Wal.Observer observer) {
         if (dataDir == null) {

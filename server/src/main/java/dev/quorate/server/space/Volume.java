@@ -50,11 +50,17 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
                 : Math.min(Wal.SEGMENT_BYTES, Math.max(1, reserveBytes / 16 / MIB) * MIB);
     }
 
-    /** Returns the room for entries that a leader keeps for its followers. The store's pending writes come first. */
-    public LogRoom roomBeside(StorageEngine engine) {
+    /**
+     * Returns the room for entries that a leader keeps for its followers. The store's pending writes come first.
+     *
+     * @param wal the volume of the WAL, which may be another one. It needs room for its next two files
+     */
+    public LogRoom roomBeside(StorageEngine engine, Volume wal) {
         return new LogRoom(
                 () -> Math.max(engine.sizeOnDisk(), engine.uncompressedSize()),
-                () -> freeBytes.getAsLong() - engine.diskBytesNeeded() - reserveBytes);
+                () -> Math.min(
+                        freeBytes.getAsLong() - engine.diskBytesNeeded() - reserveBytes,
+                        wal.freeBytes.getAsLong() - 2 * segmentBytes()));
     }
 
     /** Lowers the limits for a small volume, so that log files are released in time and pending writes fit. */

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.schema.Buckets;
+import org.junit.jupiter.api.Test;
+
+class VolumeRoomTest {
+    private static final long GIB = 1L << 30;
+
+    private static long spareBytes(long freeForData, long freeForWal) {
+        return new Volume(GIB, () -> freeForData)
+                .roomBeside(new MapStorageEngine(Buckets.ALL), new Volume(0, () -> freeForWal))
+                .spareBytes()
+                .getAsLong();
+    }
+
+    @Test
+    void leavesTheReserveAndTheNextFilesOfASeparateWalDisk() {
+        assertThat(spareBytes(3 * GIB, 3 * GIB)).isEqualTo(2 * GIB);
+        assertThat(spareBytes(100 * GIB, GIB)).isEqualTo(GIB - 2 * Wal.SEGMENT_BYTES);
+    }
+}
