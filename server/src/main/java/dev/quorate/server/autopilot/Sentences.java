@@ -352,7 +352,7 @@ final class Sentences {
                         ? "This instance cannot vote, so a recovery writes its data to a snapshot for --initial-snapshot."
                         : "A recovery continues the cluster from this instance alone.")
                 + " Writes after index " + decision.end().index()
-                + " are lost, if an instance that is gone, stopped or corrupt had any.";
+                + " are lost, if an instance that is not listed above with its log had any.";
     }
 
     static String refusal(Refusal refusal, RecoveryDecision decision) {
@@ -400,7 +400,9 @@ final class Sentences {
                 + (isSeed
                         ? "Keep this data dir, and restart this seed with --initial-snapshot=" + file
                                 + ". Start the other seeds empty: move away the data dir of each that still has one."
-                        : "Copy it to one seed, and start the seeds with --initial-snapshot=FILE and empty data dirs. Move away the data dir of a seed that still has one. This instance then joins by itself.");
+                        : "Learners do not see each other: run recover on each other learner too, and choose the file with the highest index.\n"
+                                + "Copy it to one seed, and start the seeds with --initial-snapshot=FILE and empty data dirs."
+                                + " Move away the data dir of a seed that still has one. This instance then joins by itself.");
     }
 
     static String forced(boolean byCommand) {

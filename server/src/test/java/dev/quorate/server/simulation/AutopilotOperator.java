@@ -167,7 +167,9 @@ final class AutopilotOperator {
         if (chosen == null) {
             recoverAnyInstance();
         } else if (chosen.directory.export != null) {
-            startFromExport(chosen, chosen.directory.export);
+            Pod latest = chosen.seed ? chosen : exportOtherLearners(chosen);
+            recovered = latest;
+            startFromExport(latest, Objects.requireNonNull(latest.directory.export));
         } else { // the others report a split brain, since their logs go on after the fork
             requireReport("split brain");
             pods.stream()
@@ -204,6 +206,25 @@ final class AutopilotOperator {
                 pods.stream().map(pod -> pod.directory.response).toList());
         followsAdvice = false;
         discardAll();
+    }
+
+    /** Returns the learner whose export is the latest, after {@code recover} on each one. */
+    private Pod exportOtherLearners(Pod exporter) {
+        Pod latest = exporter;
+        for (Pod pod : pods) {
+            InstanceDirectory directory = pod.directory;
+            if (!pod.seed && directory.export == null && directory.clusterId() != 0) {
+                directory.submit(Request.RECOVER);
+                world.awaitUnderLoad("recover gets a response", () -> directory.request == null);
+            }
+            if (!pod.seed
+                    && directory.export != null
+                    && directory.export.revision()
+                            > Objects.requireNonNull(latest.directory.export).revision()) {
+                latest = pod;
+            }
+        }
+        return latest;
     }
 
     /** Copies the file to a seed. All other data is moved away, as the output and the log advise. */
