@@ -2,7 +2,6 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.core.RaftCore;
-import dev.quorate.raft.core.tracker.ProgressState;
 import dev.quorate.raft.spi.MemberProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +71,7 @@ final class SlowFollowers {
                     follower.nextIndex, member.matchIndex() + 1); // a late rejection may have lowered its next index
         }
         // Entries in flight may still be lost.
-        return member.state().equals(ProgressState.REPLICATE.toString()) ? member.matchIndex() + 1 : member.nextIndex();
+        return member.state().equals("StateReplicate") ? member.matchIndex() + 1 : member.nextIndex();
     }
 
     /** Returns the first entry that a follower needs; {@link Long#MAX_VALUE} if there is none. */

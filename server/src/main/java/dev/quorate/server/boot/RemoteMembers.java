@@ -7,6 +7,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
@@ -18,6 +19,8 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.corruption.InitialCheck;
+import dev.quorate.server.corruption.MemberHashes;
 import dev.quorate.server.corruption.PeerHash;
 import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
@@ -235,6 +238,49 @@ final class RemoteMembers {
                     .addKeyValue("error", FailureText.of(EtcdException.causeOf(e)))
                     .log("failed to reach the peer URL");
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Compares the keys of a restarting member with those of the running members.
+     *
+     * @throws BootException if they differ
+     */
+    void checkHashes(StoredMember stored, dev.quorate.server.app.Member restored) {
+        RestoredHashes hashes = new RestoredHashes(stored, restored);
+        if (!new InitialCheck(hashes).run().join()) {
+            throw new BootException(
+                    Long.toHexString(hashes.memberId()) + " found data inconsistency with peers"); // same text as etcd
+        }
+    }
+
+    /** Hashes of the keys of all members, before this one has joined them. Blocks. */
+    private final class RestoredHashes implements MemberHashes {
+        private final ClusterBootstrap.Identity identity;
+        private final List<Member> peers;
+        private final dev.quorate.server.app.Member restored;
+
+        RestoredHashes(StoredMember stored, dev.quorate.server.app.Member restored) {
+            this.identity = stored.identity();
+            this.peers = stored.initialPeers(Membership.restore(stored.engine()).members());
+            this.restored = restored;
+        }
+
+        @Override
+        public long memberId() {
+            return identity.memberId();
+        }
+
+        @Override
+        public CompletableFuture<HashRecord> own() {
+            return CompletableFuture.completedFuture(restored.hashKeys());
+        }
+
+        @Override
+        public CompletableFuture<List<PeerHash>> ofPeers(long revision) {
+            return CompletableFuture.completedFuture(peers.stream()
+                    .map(peer -> hash(peer, identity.clusterId(), revision))
+                    .toList());
         }
     }
 }

@@ -31,7 +31,7 @@ final class StartupSequence {
 
     /** The steps that need a disk, a network or threads. They are called once each, in this order. */
     interface Ports {
-        /** @param cluster finds the cluster, and is called only if there is no log */
+        /** Opens the data directory. It calls {@code cluster} only if there is no log. */
         StoredMember openStorage(Supplier<ClusterBootstrap> cluster);
 
         /** Finds the cluster of a member that has neither a log nor the autopilot. */
@@ -44,11 +44,15 @@ final class StartupSequence {
         /** Checks the restored member against its peers, and then opens its log. */
         RaftLog openLog(StoredMember stored, Member member, RaftBootstrap start);
 
-        /** @param asked the members that have to confirm that this one has not run before */
+        /** Starts Raft. The members in {@code asked} have to confirm that this one has not run before. */
         RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked) throws IOException;
     }
 
-    /** @param publication publishes the member to its cluster, and starts its autopilot; completes when it may serve */
+    /**
+     * A member that runs Raft.
+     *
+     * @param publication publishes the member to its cluster, and starts its autopilot; completes when it may serve
+     */
     record Started(StoredMember stored, Member member, RaftNode node, Supplier<CompletableFuture<?>> publication) {}
 
     private StartupSequence() {}

@@ -47,7 +47,7 @@ class AutopilotProtoTest {
     void describesTheFields() throws Exception {
         Report report = decode("""
                 instance {
-                  self: "SELF" stage: MEMBER cluster_id: 7 members: "[SELF]" founder: true agreed_seeds: "a" force_seen: true
+                  self: "SELF" stage: MEMBER cluster_id: 7 members: "[SELF]\\n" founder: true agreed_seeds: "a" force_seen: true
                   forks { cluster_id: 6 commit_index: 10 term: 2 index: 12 last_revision: 5 next_revision: 9 }
                   end { term: 3 index: 20 }
                   repair: RESTORE
@@ -66,8 +66,8 @@ class AutopilotProtoTest {
 
         Report rejoining = decode("""
                 instance {
-                  self: "SELF" stage: REJOINING cluster_id: 7 members: "[]" former_id: 3 repair: CORRUPT
-                  former { self: "SELF" stage: MEMBER cluster_id: 7 members: "[]" }
+                  self: "SELF" stage: REJOINING cluster_id: 7 members: "[]\\n" former_id: 3 repair: CORRUPT
+                  former { self: "SELF" stage: MEMBER cluster_id: 7 members: "[]\\n" }
                 }
                 applying: true copy_end { term: 2 index: 4 }
                 """);
