@@ -250,6 +250,14 @@ final class AutopilotFaults {
 
     void endReadFaults() {
         for (Pod pod : pods) {
+            // A process may have been killed between writing the mark and reporting its failure.
+            InstanceDirectory.Data data = pod.directory.data;
+            if (data != null
+                    && pod.directory.isMarked()
+                    && pod.directory.isCorrupt(data)
+                    && !pod.directory.foundCorrupt.contains(data)) {
+                pod.directory.foundCorrupt.add(data);
+            }
             pod.directory.passing.forEach(pod.directory.corrupt::remove);
             pod.directory.passing.clear();
         }
