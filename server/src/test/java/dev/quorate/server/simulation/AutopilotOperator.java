@@ -217,10 +217,11 @@ final class AutopilotOperator {
                 directory.submit(Request.RECOVER);
                 world.awaitUnderLoad("recover gets a response", () -> directory.request == null);
             }
+            Backup best = Objects.requireNonNull(latest.directory.export);
             if (!pod.seed
                     && directory.export != null
-                    && directory.export.revision()
-                            > Objects.requireNonNull(latest.directory.export).revision()) {
+                    && directory.export.cluster() == best.cluster()
+                    && directory.export.revision() > best.revision()) {
                 latest = pod;
             }
         }
