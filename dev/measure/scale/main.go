@@ -52,7 +52,7 @@ var (
 	loads = map[string]func() figures{
 		"ready": ready, "calm": calm, "load": load, "count": count, "pages": pages, "scattered": scattered,
 		"overwrite": overwrite, "compact": compact, "expiry": expiry, "second": second, "objects": objects,
-		"kubernetes": kubernetes, "writes": writes, "fill": fill, "join": join,
+		"kubernetes": kubernetes, "writes": writes, "fill": fill, "join": join, "heal": heal,
 	}
 
 	ctx      = context.Background()
