@@ -129,6 +129,9 @@ final class Availability {
                     name,
                     text,
                     rejection(links).map(Problem::remedy).orElseGet(() -> revival(member)));
+        } else if (isJoining(member) && !reason.equals(Source.LATE)) {
+            findings.unchecked(Check.MEMBERS, name, "it is still catching up");
+            return; // the leader's report of its progress is the problem
         } else if (member.name().isEmpty()) {
             findings.problem(
                     Check.MEMBERS, name, "it was added and runs, but has not caught up", "wait, or read its log");
@@ -139,6 +142,15 @@ final class Availability {
             return;
         }
         survey.explained.add(member.id());
+    }
+
+    /** Returns whether the leader reports the progress of a new member, whose client ports may still be closed. */
+    private boolean isJoining(Member member) {
+        return (member.learner() || member.name().isEmpty())
+                && survey.pending.values().stream()
+                        .flatMap(List::stream)
+                        .filter(one -> ProblemCode.LAG_SNAPSHOT.is(one) || ProblemCode.LAG_FOLLOWER.is(one))
+                        .anyMatch(one -> one.subject().equals(Long.toHexString(member.id())));
     }
 
     /**

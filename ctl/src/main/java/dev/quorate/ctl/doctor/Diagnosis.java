@@ -160,21 +160,27 @@ final class Diagnosis {
 
     /**
      * Reports members that are far behind the leader. It takes the larger of two figures: the entries that the member
-     * has not stored, from the leader's metrics, and the entries that it has not applied, from its own status.
+     * has not stored, from the leader's metrics, and the entries that it has not applied, from its own status. The
+     * leader's own report is preferred, because it has the rates and the time left.
      */
     private void lag() {
+        Map<String, String> reports = new HashMap<>();
         Map<Long, Double> entries = new LinkedHashMap<>();
         survey.reached.forEach((id, source) -> {
-            survey.take(id, ProblemCode.LAG_FOLLOWER);
+            for (Problem one : survey.take(id, ProblemCode.LAG_FOLLOWER)) {
+                reports.put(one.subject(), one.cause().replaceFirst("^.* is (?=\\d+ entries behind)", ""));
+            }
             entries.merge(id, (double) source.lag(), Math::max);
             source.metrics().named("quorate_follower_lag_entries").stream()
                     .filter(one -> one.label("To").matches("[0-9a-f]{1,16}"))
                     .forEach(one -> entries.merge(Long.parseUnsignedLong(one.label("To"), 16), one.value(), Math::max));
         });
         entries.forEach((id, count) -> {
-            if (count > LAG_ENTRIES && !survey.explained.contains(id)) {
-                findings.problem(
-                        survey.name(id), ProblemCode.LAG_FOLLOWER.of(count.longValue() + " entries behind the leader"));
+            String cause = reports.getOrDefault(
+                    Long.toHexString(id), count > LAG_ENTRIES ? count.longValue() + " entries behind the leader" : "");
+            // Another fault may explain the lag, but does not tell whether the member catches up.
+            if (cause.contains("per second") || (!cause.isEmpty() && !survey.explained.contains(id))) {
+                findings.problem(survey.name(id), ProblemCode.LAG_FOLLOWER.of(cause));
             }
         });
     }

@@ -8,6 +8,8 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.TestSeed;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,38 @@ class DiagnosisTest {
     @Test
     void reportsExactlyTheFaultsInAShortRun() {
         assertThat(checkRandomClusters(100)).isNotEmpty();
+    }
+
+    @Test
+    void givesTheProgressOfAJoinInsteadOfItsClosedPort() {
+        String lag = "9000 entries behind the leader. It receives 5 entries per second, and 9 are written";
+        for (String name : List.of("m2", "")) {
+            assertThat(problemsOfAJoin(name, "refused", ProblemCode.LAG_FOLLOWER.of("2", "m2 is " + lag), 9000))
+                    .containsExactly(lag);
+            assertThat(problemsOfAJoin(name, "refused", ProblemCode.LAG_SNAPSHOT.of("2", "about 40 s left"), 10))
+                    .containsExactly("about 40 s left");
+        }
+        assertThat(problemsOfAJoin("m2", Source.LATE, ProblemCode.LAG_FOLLOWER.of("2", "m2 is " + lag), 9000))
+                .containsExactly(Source.LATE, lag);
+    }
+
+    /** Member 1 leads and has this problem. Member 2 is a learner that does not serve clients yet. */
+    private static Stream<String> problemsOfAJoin(String name, String silence, Problem problem, long lag) {
+        List<Member> members = List.of(
+                new Member(1, "m1", List.of(), List.of("http://h1:1"), false),
+                new Member(2, name, List.of(), List.of("http://h2:1"), true));
+        ResponseHeader header = new ResponseHeader(7, 1, 9, 2);
+        StatusResponse status = new StatusResponse(
+                header, "3.7.1", 1, 1, 1000, 1, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
+        Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} 1\n"
+                + "quorate_follower_lag_entries{To=\"2\"} " + lag);
+        Samples none = Samples.parse("");
+        List<Source> sources = List.of(
+                new Source(
+                        "h1:1", true, "", status, members, null, 0, page, "", List.of(), Map.of(), 9, List.of(problem)),
+                new Source("h2:1", true, silence, null, List.of(), null, 0, none, "", List.of(), Map.of(), 0, null));
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream()
+                .map(Findings.Finding::text);
     }
 
     /** Returns the checks that found a problem. */

@@ -113,7 +113,8 @@ public final class MemberProblems {
             long match = member.matchIndexOf(other.id());
             double lag = member.lagOf(other.id());
             if (lag > 0) {
-                followers.add(new LaggingFollowers.Follower(other.id(), other.name(), match + (long) lag, match));
+                String name = other.name().isEmpty() ? Long.toHexString(other.id()) : other.name();
+                followers.add(new LaggingFollowers.Follower(other.id(), name, match + (long) lag, match));
             }
         }
         return followers;
