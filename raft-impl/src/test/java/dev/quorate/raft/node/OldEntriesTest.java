@@ -12,8 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** A leader that keeps two entries in memory serves member 3 from its disk. Each entry counts as 4 MiB there. */
 class OldEntriesTest {
-    private static final Predicate<Message> WITHOUT_3 = message -> message.to() != 3 && message.from() != 3;
-
     private long storeBytes = 1L << 30;
     private long spareBytes = Long.MAX_VALUE;
     private int snapshots;
@@ -24,6 +22,10 @@ class OldEntriesTest {
 
     OldEntriesTest() {
         cluster.elect(1);
+    }
+
+    private static boolean without3(Message message) {
+        return message.to() != 3 && message.from() != 3;
     }
 
     /** Writes one entry per tick. */
@@ -56,14 +58,14 @@ class OldEntriesTest {
 
     @Test
     void needsNoSnapshotAfterAnAbsence() {
-        write(200, WITHOUT_3);
+        write(200, OldEntriesTest::without3);
         assertThat(cluster.node(1).retainedEntries()).isLessThan(5);
         assertCatchesUpWith(0);
     }
 
     @Test
     void needsOneSnapshotHoweverLongItTakes() {
-        write(300, WITHOUT_3);
+        write(300, OldEntriesTest::without3);
         List<Message> transfer = new ArrayList<>();
         Predicate<Message> holdsSnapshot = message -> message.type() != MessageType.SNAPSHOT || !transfer.add(message);
 
@@ -77,19 +79,19 @@ class OldEntriesTest {
 
     @Test
     void keepsNoMoreThanTheSizeOfTheStore() {
-        write(300, WITHOUT_3);
+        write(300, OldEntriesTest::without3);
         assertThat(entriesOnDisk()).isLessThan(60);
         assertCatchesUpWith(1);
     }
 
     @Test
     void releasesTheEntriesWithoutAWriteWhenTheDiskFills() {
-        write(100, WITHOUT_3);
+        write(100, OldEntriesTest::without3);
         assertThat(entriesOnDisk()).isGreaterThanOrEqualTo(100);
 
         spareBytes = 100 << 20;
-        tick(WITHOUT_3);
-        tick(WITHOUT_3);
+        tick(OldEntriesTest::without3);
+        tick(OldEntriesTest::without3);
 
         assertThat(entriesOnDisk()).isLessThan(60);
         assertCatchesUpWith(1);
@@ -99,7 +101,7 @@ class OldEntriesTest {
     @Test
     void sendsNoEndlessSnapshotsToASlowFollower() {
         storeBytes = 0;
-        write(100, WITHOUT_3);
+        write(100, OldEntriesTest::without3);
         for (int i = 0; i < 3000; i++) { // five minutes
             int[] appends = {i % 40 == 0 ? 1 : 0};
             write(1, message -> message.to() != 3 || message.entries().isEmpty() || appends[0]-- > 0);

@@ -11,6 +11,7 @@ import dev.quorate.schema.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -161,6 +162,23 @@ final class LeaseClients {
                     }
                 },
                 failure -> {});
+    }
+
+    /**
+     * Renews the leases that have ended while a leader was paused. Its overdue timers run first, but it has not heard
+     * of its successor yet. Random requests rarely arrive in that moment.
+     */
+    void renewEndedAt(ServerProcess resumed) {
+        Set<Long> known = resumed.stored().leases();
+        leases.values().stream()
+                .filter(lease -> lease.endedNanos < world.nanos() - OVERLAP_NANOS && known.contains(lease.id))
+                .findFirst()
+                .ifPresent(lease -> {
+                    resumed.runTimers();
+                    if (resumed.isUp()) {
+                        renew(resumed, lease);
+                    }
+                });
     }
 
     private void revoke(ServerProcess process, Held lease) {

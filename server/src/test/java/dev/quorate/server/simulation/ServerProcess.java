@@ -272,6 +272,13 @@ final class ServerProcess extends SimulatedProcess {
         }
     }
 
+    /** Runs the timers that are due. */
+    void runTimers() {
+        while (isUp() && isTimerReady()) {
+            run(ready() - 1);
+        }
+    }
+
     private void runThread(int which) {
         int at = which;
         if (at < pool.size()) {

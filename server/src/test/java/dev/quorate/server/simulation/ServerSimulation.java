@@ -518,7 +518,12 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private void pause(ServerMember member) {
         boolean resumes = member.isPaused() || !crashing;
         for (ServerMember other : all) {
+            ServerProcess life = other.life();
+            boolean wakes = other.isPaused();
             other.paused(false);
+            if (wakes && life != null && life.isUp() && life.status().isLeader()) {
+                leases.renewEndedAt(life);
+            }
         }
         if (!resumes) {
             member.paused(true);
