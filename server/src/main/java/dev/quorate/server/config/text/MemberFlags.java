@@ -113,7 +113,9 @@ public final class MemberFlags {
                                 "wal-dir",
                                 "Separate directory for the write-ahead log (WAL). By default, the WAL is in the data directory.")
                         .path(now.walDir()))
-                .withWalsMax(in.flag("max-wals", "Number of WAL files to keep; 0 keeps all.")
+                .withWalsMax(in.flag(
+                                "max-wals",
+                                "Number of WAL files to keep; 0 keeps all. The leader keeps more while a follower needs them.")
                         .unsigned(now.walsMax()))
                 .withUnsafeNoSync(in.flag("unsafe-no-fsync", "Disable fsync. Unsafe: a machine crash then loses data.")
                         .bool(now.unsafeNoSync()))
