@@ -99,13 +99,15 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
                     .get()
                     .equals(RowStream.NAME);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof PeerCallException failure
-                    && failure.reason() == PeerCallException.Reason.UNREACHABLE) {
-                throw new IOException(FailureText.of(failure), e); // the file would not arrive either
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            if (!(cause instanceof PeerCallException failure
+                    && failure.reason() == PeerCallException.Reason.NOT_HANDLED)) {
+                // The follower may have no room for the file and its copy. The leader tries again.
+                throw new IOException(
+                        "cannot ask the follower for the form of its snapshot: " + FailureText.of(cause), e);
             }
             LOG.atInfo()
                     .addKeyValue("remote-peer-id", Long.toHexString(memberId))
-                    .addKeyValue("answer", FailureText.of(Objects.requireNonNullElse(e.getCause(), e)))
                     .log("the follower gets its snapshot in the format of etcd");
             return false;
         } catch (InterruptedException e) {

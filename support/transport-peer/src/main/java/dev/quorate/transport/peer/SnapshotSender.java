@@ -29,6 +29,7 @@ public abstract class SnapshotSender {
     private final RemotePeer peer;
     private final PeerObserver observer;
     private long bytes = -1; // of the content; negative while it is not known
+    private volatile boolean agreedForm;
     private volatile boolean cancelled;
     private volatile @Nullable Thread thread;
 
@@ -97,9 +98,15 @@ public abstract class SnapshotSender {
         return sent;
     }
 
+    /** Returns whether the content has a form that the peer has agreed on. etcd would install it without a check. */
+    protected final boolean hasAgreedForm() {
+        return agreedForm;
+    }
+
     private InputStream open() throws IOException {
         Optional<InputStream> agreed = state.openFor(peer.id());
         if (agreed.isPresent()) {
+            agreedForm = true;
             return agreed.get();
         }
         bytes = state.length();

@@ -81,9 +81,10 @@ final class HttpSnapshotSender extends SnapshotSender {
 
     private Future<HttpClientRequest> connect() {
         PeerNetwork network = context.network();
+        String path = hasAgreedForm() ? PeerServer.AGREED_SNAPSHOT_PATH : PeerServer.SNAPSHOT_PATH;
         return Future.future(promise -> network.execute(() -> {
             PeerUrl url = peer.picker().pick();
-            network.request(network.requests(), url, HttpMethod.POST, "/raft/snapshot")
+            network.request(network.requests(), url, HttpMethod.POST, path)
                     .map(this::withHeaders)
                     .onFailure(failure -> peer.picker().unreachable(url))
                     .onComplete(promise);

@@ -36,7 +36,11 @@ final class PeerServer {
     private static final Logger LOG = Logs.of(PeerServer.class);
 
     private static final long CALL_BYTES_MAX = 64 << 10;
-    private static final String SNAPSHOT_PATH = "/raft/snapshot";
+    static final String SNAPSHOT_PATH = "/raft/snapshot";
+
+    /** Unknown to etcd and earlier releases, which may have taken the place of the member that agreed on the form. */
+    static final String AGREED_SNAPSHOT_PATH = "/raft/snapshot/agreed";
+
     private static final String BEARER = "Bearer ";
 
     private final PeerContext context;
@@ -93,7 +97,7 @@ final class PeerServer {
             serveMessage(request);
         } else if (path.startsWith("/raft/stream/")) {
             serveStream(request, path);
-        } else if (path.equals(SNAPSHOT_PATH)) {
+        } else if (path.equals(SNAPSHOT_PATH) || path.equals(AGREED_SNAPSHOT_PATH)) {
             serveSnapshot(request);
         } else if (path.equals("/raft/probing")) {
             PeerResponses.body(

@@ -13,10 +13,16 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.raft.spi.contract.Recorder;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,12 +33,15 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares status codes and texts of the peer port with those of etcd. */
 class PeerServerTest {
@@ -181,6 +190,59 @@ class PeerServerTest {
                 request("/raft/snapshot").POST(BodyPublishers.ofByteArray(frame.toArray())),
                 400,
                 "wrong raft message type\n");
+    }
+
+    private record Content(boolean agreed) implements SnapshotState {
+        @Override
+        public long length() {
+            return 0;
+        }
+
+        @Override
+        public InputStream open() {
+            return InputStream.nullInputStream();
+        }
+
+        @Override
+        public Optional<InputStream> openFor(long memberId) {
+            return agreed ? Optional.of(open()) : Optional.empty();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** etcd may have replaced the member that agreed, and installs whatever arrives at its own path. */
+    @ParameterizedTest
+    @CsvSource({"true,/raft/snapshot/agreed", "false,/raft/snapshot"})
+    @Tag("slow")
+    void sendsAnAgreedFormToAPathThatEtcdDoesNotServe(boolean agreed, String path) throws Exception {
+        CompletableFuture<String> posted = new CompletableFuture<>();
+        Vertx vertx = Vertx.vertx();
+        try {
+            HttpServer other = vertx.createHttpServer()
+                    .requestHandler(request -> {
+                        if (request.method().equals(HttpMethod.POST)) {
+                            posted.complete(request.path());
+                        }
+                        PeerResponses.text(request.response(), PeerResponses.NOT_FOUND, PeerResponses.PAGE_NOT_FOUND);
+                    })
+                    .listen(0, "127.0.0.1")
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(30, TimeUnit.SECONDS);
+            peers.transport().addPeer(0xd4, List.of("http://127.0.0.1:" + other.actualPort()));
+            Message snapshot = Message.of(MessageType.SNAPSHOT)
+                    .from(LOCAL)
+                    .to(0xd4)
+                    .snapshot(Snapshot.NONE)
+                    .build();
+            peers.transport().sendSnapshot(snapshot, new Content(agreed));
+            assertThat(posted).succeedsWithin(30, TimeUnit.SECONDS).isEqualTo(path);
+        } finally {
+            vertx.close().toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        }
+        assertResponse(request(path).POST(BodyPublishers.noBody()), 400, "failed to decode raft message (EOF)\n");
     }
 
     @Test
