@@ -72,6 +72,17 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     }
 
     /**
+     * Estimates the size of the pages that rows would fill in an empty bucket. An engine that needs about the length of
+     * the rows reads none and returns 0, which is the default. Thread-safe.
+     *
+     * @param rows the rows in key order; the caller closes the cursor
+     */
+    @API(status = API.Status.INTERNAL)
+    default long pageBytes(Cursor rows) {
+        return 0;
+    }
+
+    /**
      * Replaces the stamp: a short value beside the rows, by which the owner recognizes the history of this store. It is
      * ordered and becomes durable like a batch, and is called like {@link #write}. It is in no snapshot.
      *

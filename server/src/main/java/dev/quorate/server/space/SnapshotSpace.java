@@ -10,7 +10,7 @@ import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +27,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     private final Supplier<String> keptData;
     private volatile long missingBytes;
     private volatile long rejectedBytes;
-    private volatile boolean rejectedAdopted;
+    private volatile long rejectedCopyBytes;
     private volatile boolean lacking; // with a margin, so that a store at the limit does not flood the log
 
     SnapshotSpace(StorageEngine engine, Volume volume, FaultHandler faults, Supplier<String> keptData) {
@@ -45,26 +45,26 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
     }
 
     /** The installation reuses the space of the present store. Its pages and the WAL need a margin. */
-    private long neededBytes(long snapshotBytes, long storeBytes, boolean adopted) {
-        long copyBytes = adopted ? 0 : Math.max(0, snapshotBytes - storeBytes);
-        return snapshotBytes + copyBytes + snapshotBytes / 16 + volume.reserveBytes() / 8;
+    private long neededBytes(long snapshotBytes, long copyBytes, long storeBytes) {
+        return snapshotBytes + Math.max(0, copyBytes - storeBytes) + snapshotBytes / 16 + volume.reserveBytes() / 8;
     }
 
     @Override
-    public LongPredicate measure(boolean adopted) {
+    public BiPredicate<Long, Long> measure() {
         long free = volume.freeBytes().getAsLong();
         long stored = engine.sizeOnDisk();
-        return bytes -> (volume.reserveBytes() > 0 ? neededBytes(bytes, stored, adopted) : bytes) <= free;
+        return (bytes, copy) -> (volume.reserveBytes() > 0 ? neededBytes(bytes, copy, stored) : bytes) <= free;
     }
 
     @Override
-    public IOException reject(long snapshotBytes, boolean adopted, boolean temporary) {
-        long needed = neededBytes(snapshotBytes, engine.sizeOnDisk(), adopted);
+    public IOException reject(long snapshotBytes, long copyBytes, boolean temporary) {
+        long needed = neededBytes(snapshotBytes, copyBytes, engine.sizeOnDisk());
         long free = volume.freeBytes().getAsLong();
-        rejectedAdopted = adopted;
+        rejectedCopyBytes = copyBytes;
         rejectedBytes = snapshotBytes;
         IOException rejection = new IOException("the snapshot of the leader does not fit on the disk: its "
-                + snapshotBytes + (adopted ? " bytes and a margin" : " bytes and their copy in the store") + " need "
+                + snapshotBytes + (copyBytes == 0 ? " bytes and a margin" : " bytes and their copy in the store")
+                + " need "
                 + needed + " bytes, and " + free
                 + " are free; enlarge the volume or delete other files on it, then restart this member" + kept());
         if (volume.reserveBytes() > 0 && !temporary) {
@@ -75,8 +75,8 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
 
     /** Finds out whether this member could join again. It keeps its present data until it has caught up. */
     void checkReplacement() {
-        long needed =
-                neededBytes(engine.uncompressedSize(), 0, engine.tableFiles().isPresent());
+        long bytes = engine.uncompressedSize(); // includes the unused part of pages
+        long needed = neededBytes(bytes, engine.tableFiles().isPresent() ? 0 : bytes, 0);
         long available = volume.freeBytes().getAsLong();
         missingBytes = Math.max(0, needed - available);
         lacking = missingBytes > 0 || (lacking && available < needed + needed / 64);
@@ -87,7 +87,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
         if (lacking) {
             found.add(replacement(missingBytes));
         }
-        if (rejectedBytes > 0 && !measure(rejectedAdopted).test(rejectedBytes)) {
+        if (rejectedBytes > 0 && !measure().test(rejectedBytes, rejectedCopyBytes)) {
             found.add(ProblemCode.DISK_FULL.of(
                     "snapshot",
                     "the leader's snapshot of " + rejectedBytes + " bytes does not fit on the disk" + kept()));

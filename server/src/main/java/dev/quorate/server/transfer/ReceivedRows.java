@@ -17,16 +17,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a snapshot that arrived as a {@link RowStream}. Its file {@code rows} has the same form. If the
- * member had no keys, their bucket is in {@link TableFiles} beside that file instead (ADR 0012).
+ * The file of a snapshot that arrived as a {@link RowStream}, in the same form. If the member had no keys, their bucket
+ * is in {@link TableFiles} beside that file instead (ADR 0012).
  */
 final class ReceivedRows {
-    static final String FILE = "rows";
-
     private ReceivedRows() {}
 
     static boolean hasNoKeys(StorageEngine engine) {
@@ -38,17 +35,17 @@ final class ReceivedRows {
     /**
      * Saves a whole stream, and returns the applied index in it.
      *
-     * @param file the file {@link #FILE} in the directory
+     * @param path the name that the file gets when it is complete
      * @param tables takes the keys; null to keep them in the file
      */
-    static long save(RowStream.Reader rows, OutputStream file, Path folder, @Nullable TableFiles tables)
+    static long save(RowStream.Reader rows, OutputStream file, Path path, @Nullable TableFiles tables)
             throws IOException {
         RowStream.Writer saved = new RowStream.Writer(file, rows.estimatedBytes());
         int tableCount = 0;
         long index = 0;
         for (Bucket bucket : Buckets.ALL) {
             if (tables != null && bucket.equals(Buckets.KEY)) {
-                tableCount = tables.write(bucket, rows, folder);
+                tableCount = tables.write(bucket, rows, path);
             } else {
                 while (rows.next()) {
                     saved.row(rows.key(), rows.value());
@@ -64,29 +61,32 @@ final class ReceivedRows {
         return index;
     }
 
-    /** Verifies all files, and throws {@link SnapshotException} if one is missing or damaged. */
-    static void verify(Path folder, StorageEngine engine) {
-        verifyTables(folder, engine, verifyFile(folder));
-    }
-
-    /** Returns the number of tables. */
-    private static int verifyFile(Path folder) {
-        try (InputStream file = Files.newInputStream(folder.resolve(FILE))) {
+    /** Returns {@link StorageEngine#pageBytes} of the saved rows. */
+    static long pageBytes(Path path, StorageEngine engine) throws IOException {
+        try (InputStream file = Files.newInputStream(path)) {
             RowStream.Reader rows = new RowStream.Reader(file);
-            Buckets.ALL.forEach(bucket -> skip(rows));
-            return rows.end();
-        } catch (IOException | UncheckedIOException | SnapshotException e) {
-            throw unreadable(folder, e);
+            return Buckets.ALL.stream()
+                    .mapToLong(bucket -> engine.pageBytes(rows))
+                    .sum();
         }
     }
 
-    private static void verifyTables(Path folder, StorageEngine engine, int tableCount) {
-        if (tableCount > 0) {
-            try (Cursor rows = tables(folder, engine).scan(folder, tableCount)) {
-                skip(rows);
-            } catch (StorageException e) {
-                throw unreadable(folder, e);
+    /**
+     * Verifies all files, and returns the number of tables.
+     *
+     * @throws SnapshotException if a file is missing or damaged
+     */
+    static int verify(Path path, StorageEngine engine) {
+        try (InputStream file = Files.newInputStream(path)) {
+            RowStream.Reader rows = new RowStream.Reader(file);
+            Buckets.ALL.forEach(bucket -> skip(rows));
+            int tableCount = rows.end();
+            if (tableCount > 0) {
+                tables(engine).verify(path, tableCount);
             }
+            return tableCount;
+        } catch (IOException | UncheckedIOException | SnapshotException | StorageException e) {
+            throw unreadable(path, e);
         }
     }
 
@@ -96,32 +96,10 @@ final class ReceivedRows {
         }
     }
 
-    /**
-     * Installs the snapshot, as {@link ReceivedSnapshots#install} describes. Deletes no key before all files are
-     * verified.
-     */
+    /** Installs files that {@link #verify} has accepted. */
     static void install(
-            Path folder,
-            StorageEngine engine,
-            SnapshotMark mark,
-            TransferProgress.Step progress,
-            Consumer<Runnable> around) {
-        int tableCount = verifyFile(folder);
-        boolean adopts = tableCount > 0 && hasNoKeys(engine);
-        if (!adopts) { // otherwise the key index is built from the tables next, which verifies them
-            verifyTables(folder, engine, tableCount);
-        }
-        around.accept(() -> replace(folder, engine, mark, progress, tableCount, adopts));
-    }
-
-    private static void replace(
-            Path folder,
-            StorageEngine engine,
-            SnapshotMark mark,
-            TransferProgress.Step progress,
-            int tableCount,
-            boolean adopts) {
-        try (InputStream file = Files.newInputStream(folder.resolve(FILE))) {
+            Path path, int tableCount, StorageEngine engine, SnapshotMark mark, TransferProgress.Step progress) {
+        try (InputStream file = Files.newInputStream(path)) {
             RowStream.Reader rows = new RowStream.Reader(file);
             progress.expect(rows.estimatedBytes());
             StoreReplacement replacement = StoreReplacement.begin(engine, mark, bytes -> {});
@@ -131,28 +109,27 @@ final class ReceivedRows {
                     continue;
                 }
                 skip(rows);
-                if (adopts) {
-                    tables(folder, engine).adopt(bucket, folder, tableCount);
+                if (hasNoKeys(engine)) {
+                    tables(engine).adopt(bucket, path, tableCount);
                 } else {
-                    replacement.take(
-                            bucket, progress.counting(tables(folder, engine).scan(folder, tableCount)));
+                    replacement.take(bucket, progress.counting(tables(engine).scan(path, tableCount)));
                 }
             }
             replacement.complete();
         } catch (IOException | UncheckedIOException e) {
-            throw unreadable(folder, e);
+            throw unreadable(path, e);
         }
     }
 
-    private static TableFiles tables(Path folder, StorageEngine engine) {
+    private static TableFiles tables(StorageEngine engine) {
         return engine.tableFiles()
                 .orElseThrow(() -> new SnapshotException(
-                        folder + " was received for another storage engine: convert the store back, and start the"
+                        "it was received for another storage engine: convert the store back, and start the"
                                 + " member once",
                         null));
     }
 
-    private static SnapshotException unreadable(Path folder, Exception cause) {
-        return new SnapshotException("cannot read " + folder + ": " + FailureText.of(cause), cause);
+    private static SnapshotException unreadable(Path path, Exception cause) {
+        return new SnapshotException("cannot read " + path + ": " + FailureText.of(cause), cause);
     }
 }

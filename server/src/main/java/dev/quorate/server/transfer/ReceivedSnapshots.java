@@ -29,9 +29,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -43,20 +44,24 @@ import org.slf4j.Logger;
  * Files of the snapshots that leaders have sent to this member. A file is removed when its snapshot is installed.
  *
  * <pre>
- * member/snap/tmp3840201/                  being received or removed; discarded after a crash
- * member/snap/0000000000001f40.snap.db     complete and verified: snapshot at index 8000, in the format of etcd
- * member/snap/0000000000001f40.snap.rows/  the same from a member of Quorate; see ReceivedRows
+ * member/snap/tmp0000000000001f40-38.part        being received; discarded after a crash
+ * member/snap/0000000000001f40.snap.db           complete and verified: snapshot at index 8000, in the format of etcd
+ * member/snap/tmp0000000000001f40-52.rows        the same from a member of Quorate; see ReceivedRows
+ * member/snap/tmp0000000000001f40-52.rows.0.sst  one of its tables
  * </pre>
+ *
+ * <p>Earlier releases remove plain files with the prefix {@code tmp} when they start, but no directories.
  *
  * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/snap/db.go}.
  */
 @API(status = API.Status.INTERNAL)
 public final class ReceivedSnapshots implements AutoCloseable {
     private static final Logger LOG = Logs.of(ReceivedSnapshots.class);
-    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.snap\\.(db|rows)");
+    private static final Pattern NAME = Pattern.compile("(?:tmp)?([0-9a-f]{16})(\\.snap\\.db|-[^.]+\\.rows)");
     private static final String TEMPORARY_PREFIX = "tmp";
     private static final String FILE = ".snap.db";
-    private static final String ROWS = ".snap.rows";
+    private static final String ROWS = ".rows";
+    private static final String PART = ".part";
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** One fsync of a whole snapshot would hold up each WAL on the same disk. */
@@ -65,7 +70,6 @@ public final class ReceivedSnapshots implements AutoCloseable {
     private final @Nullable SnapshotFormat format;
     private final Path parent; // parent of the directory if it is temporary, otherwise the directory itself
     private final boolean temporary;
-    private final Object renaming = new Object(); // held while a directory gets or loses its name
     private @Nullable Path folder;
     private volatile @Nullable SpaceCheck space;
 
@@ -110,18 +114,17 @@ public final class ReceivedSnapshots implements AutoCloseable {
     /** Decides whether a snapshot fits on the disk. Its size is known only when all of it has arrived. */
     public interface SpaceCheck {
         /**
-         * Called before a transfer. Returns a test of whether a snapshot with that many bytes fits.
-         *
-         * @param adopted whether the store adopts the received files, instead of copying their rows
+         * Called before a transfer. Returns a test of whether a snapshot fits, given its bytes and those of its copy in
+         * the store. The latter are 0 if the store adopts the received files.
          */
-        LongPredicate measure(boolean adopted);
+        BiPredicate<Long, Long> measure();
 
         /**
          * Called when a snapshot did not fit, after its file was deleted. Returns the failure of the transfer.
          *
          * @param temporary whether another snapshot took space during the transfer
          */
-        IOException reject(long snapshotBytes, boolean adopted, boolean temporary);
+        IOException reject(long snapshotBytes, long copyBytes, boolean temporary);
     }
 
     /** Rejects snapshots that do not fit, before they fill the disk and before the log refers to them. */
@@ -146,32 +149,36 @@ public final class ReceivedSnapshots implements AutoCloseable {
         boolean besideAnother = files().stream().anyMatch(file -> name(file).matches());
         byte[] start = state.readNBytes(RowStream.MAGIC.length());
         boolean isRows = Bytes.wrap(start).equals(RowStream.MAGIC);
-        Path incoming = Files.createTempDirectory(folder(), TEMPORARY_PREFIX);
+        Path incoming = Files.createTempFile(
+                folder(), TEMPORARY_PREFIX + hex(snapshot.index()) + "-", (isRows ? ROWS : "") + PART);
+        Path base =
+                incoming.resolveSibling(String.valueOf(incoming.getFileName()).replace(PART, ""));
         try {
             TableFiles tables = engine.tableFiles()
-                    .filter(own -> isRows && ReceivedRows.hasNoKeys(engine) && own.canShare(incoming))
+                    .filter(own -> isRows && ReceivedRows.hasNoKeys(engine) && own.canShare(base))
                     .orElse(null);
             SpaceCheck check = space;
-            Meter meter =
-                    new Meter(check == null ? bytes -> true : check.measure(tables != null), progress, start.length);
-            InputStream content =
-                    new SequenceInputStream(new ByteArrayInputStream(start), TransferProgress.counting(state, meter));
-            Path file = incoming.resolve(isRows ? ReceivedRows.FILE : "db");
-            try (SyncedFile out = new SyncedFile(file)) {
-                if (isRows) {
-                    RowStream.Reader rows = new RowStream.Reader(content);
-                    progress.expect(rows.estimatedBytes());
-                    checkIndex(ReceivedRows.save(rows, out, incoming, tables), snapshot.mark());
-                } else {
-                    copy(content, out);
+            Meter meter = new Meter(check == null ? (bytes, copy) -> true : check.measure(), tables != null, progress);
+            InputStream rest = new SequenceInputStream(new ByteArrayInputStream(start), state);
+            InputStream content = TransferProgress.counting(rest, meter);
+            try {
+                try (SyncedFile out = new SyncedFile(incoming)) {
+                    if (isRows) {
+                        RowStream.Reader rows = new RowStream.Reader(content);
+                        progress.expect(rows.estimatedBytes());
+                        checkIndex(ReceivedRows.save(rows, out, base, tables), snapshot.mark());
+                    } else {
+                        copy(content, out);
+                    }
+                    out.finish(syncs);
                 }
-                out.finish(syncs);
+                meter.check(isRows ? ReceivedRows.pageBytes(incoming, engine) : checkFile(incoming, snapshot, engine));
             } catch (NoSpaceException e) {
-                DurableFiles.deleteTree(incoming);
-                long bytes = meter.bytes + state.transferTo(OutputStream.nullOutputStream());
-                throw Objects.requireNonNull(check).reject(bytes, tables != null, besideAnother);
+                remove(base);
+                meter.bytes += rest.transferTo(OutputStream.nullOutputStream());
+                throw Objects.requireNonNull(check).reject(meter.bytes, meter.copyBytes(), besideAnother);
             }
-            Path target = isRows ? keepRows(incoming, snapshot.index()) : keepFile(file, snapshot.mark());
+            Path target = keep(incoming, isRows ? base : path(snapshot.index()), snapshot.index());
             LOG.atInfo()
                     .addKeyValue("path", target)
                     .addKeyValue("bytes", meter.bytes)
@@ -181,7 +188,9 @@ public final class ReceivedSnapshots implements AutoCloseable {
         } catch (SnapshotException | StorageException e) {
             throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + FailureText.of(e), e);
         } finally {
-            DurableFiles.deleteTree(incoming);
+            if (!Files.exists(base)) { // otherwise the rows are complete, and need their tables
+                remove(base);
+            }
         }
     }
 
@@ -198,13 +207,15 @@ public final class ReceivedSnapshots implements AutoCloseable {
 
     /** Counts the received bytes, and ends the transfer as soon as they do not fit. */
     private static final class Meter implements LongConsumer {
-        private final LongPredicate fits;
+        private final BiPredicate<Long, Long> fits;
+        private final boolean adopted;
         private final TransferProgress.Step progress;
         private long bytes;
+        private long pageBytes;
 
-        Meter(LongPredicate fits, TransferProgress.Step progress, long bytes) {
-            this.bytes = bytes;
+        Meter(BiPredicate<Long, Long> fits, boolean adopted, TransferProgress.Step progress) {
             this.fits = fits;
+            this.adopted = adopted;
             this.progress = progress;
         }
 
@@ -212,19 +223,28 @@ public final class ReceivedSnapshots implements AutoCloseable {
         public void accept(long count) {
             bytes += count;
             progress.advance(count);
-            if (!fits.test(bytes)) {
+            check(0);
+        }
+
+        void check(long knownPageBytes) {
+            pageBytes = knownPageBytes;
+            if (!fits.test(bytes, copyBytes())) {
                 throw new NoSpaceException();
             }
         }
+
+        long copyBytes() {
+            return adopted ? 0 : Math.max(bytes, pageBytes);
+        }
     }
 
-    /** A new file that is synced while it grows. */
+    /** An empty file that is synced while it grows. */
     private static final class SyncedFile extends OutputStream {
         private final FileChannel channel;
         private long unsyncedBytes;
 
         SyncedFile(Path file) throws IOException {
-            channel = DurableFiles.openPrivate(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            channel = DurableFiles.openPrivate(file, StandardOpenOption.WRITE);
         }
 
         @Override
@@ -256,32 +276,32 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    /** An earlier snapshot with this index has the same state, and stays: the log may start at it already. */
-    private Path keepRows(Path incoming, long index) throws IOException {
-        Path target = path(index, ROWS);
-        DurableFiles.syncDirectory(incoming);
-        synchronized (renaming) {
-            if (Files.exists(target)) {
-                DurableFiles.syncDirectory(folder());
-            } else {
-                DurableFiles.replace(incoming, target);
+    /** Earlier rows with this index have the same state, and stay: the log may start at them already. */
+    private Path keep(Path incoming, Path target, long index) throws IOException {
+        if (isRows(target)) {
+            DurableFiles.syncDirectory(folder()); // for the tables
+            Optional<Path> earlier = rowsAt(index);
+            if (earlier.isPresent()) {
+                return earlier.get();
             }
         }
+        DurableFiles.replace(incoming, target);
         return target;
     }
 
-    private Path keepFile(Path file, SnapshotMark mark) throws IOException {
+    /** Verifies a file in the format of etcd, and returns {@link StorageEngine#pageBytes} of its keys. */
+    private long checkFile(Path file, Snapshot snapshot, StorageEngine engine) {
         try (SnapshotFile content = open(file)) {
             for (String needed : List.of(Buckets.KEY.name(), Buckets.META.name())) {
                 if (!content.buckets().contains(needed)) {
                     throw new SnapshotException("bucket " + needed + " is missing", null);
                 }
             }
-            checkIndex(index(content), mark);
+            checkIndex(index(content), snapshot.mark());
+            try (Cursor keys = content.scan(Buckets.KEY.name())) {
+                return engine.pageBytes(keys);
+            }
         }
-        Path target = path(mark.index(), FILE);
-        DurableFiles.replace(file, target);
-        return target;
     }
 
     /** With another index than the announced one, entries would be skipped or applied twice. */
@@ -325,7 +345,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
      */
     public void verify(long index, StorageEngine engine) {
         Path found = find(index);
-        if (Files.isDirectory(found)) {
+        if (isRows(found)) {
             ReceivedRows.verify(found, engine);
         } else {
             open(found).close();
@@ -341,8 +361,9 @@ public final class ReceivedSnapshots implements AutoCloseable {
     public void install(
             StorageEngine engine, SnapshotMark mark, TransferProgress.Step progress, Consumer<Runnable> around) {
         Path found = find(mark.index());
-        if (Files.isDirectory(found)) {
-            ReceivedRows.install(found, engine, mark, progress, around);
+        if (isRows(found)) {
+            int tableCount = ReceivedRows.verify(found, engine);
+            around.accept(() -> ReceivedRows.install(found, tableCount, engine, mark, progress));
             return;
         }
         try (SnapshotFile file = open(found)) {
@@ -354,32 +375,42 @@ public final class ReceivedSnapshots implements AutoCloseable {
 
     private Path find(long index) {
         try {
-            Path file = path(index, FILE);
-            Path found = Files.exists(file) ? file : path(index, ROWS);
-            if (!Files.exists(found)) {
-                throw new SnapshotException(
-                        "failed to find database snapshot file (snap: snapshot file doesn't exist): " + file, null);
-            }
-            return found;
+            Path file = path(index);
+            return Files.exists(file)
+                    ? file
+                    : rowsAt(index)
+                            .orElseThrow(() -> new SnapshotException(
+                                    "failed to find database snapshot file (snap: snapshot file doesn't exist): "
+                                            + file,
+                                    null));
         } catch (IOException e) {
-            throw new SnapshotException("cannot create a temporary directory", e);
+            throw new SnapshotException("cannot look for snapshots in " + parent + ": " + FailureText.of(e), e);
         }
+    }
+
+    private Optional<Path> rowsAt(long index) throws IOException {
+        return files().stream()
+                .filter(file -> {
+                    Matcher name = name(file);
+                    return isRows(file) && name.matches() && name.group(1).equals(hex(index));
+                })
+                .findAny();
+    }
+
+    private static boolean isRows(Path file) {
+        return file.toString().endsWith(ROWS);
     }
 
     private static Matcher name(Path file) {
         return NAME.matcher(String.valueOf(file.getFileName()));
     }
 
-    /** A directory loses its name first, so that no incomplete one is taken for a snapshot. */
-    private void remove(Path snapshot) throws IOException {
-        synchronized (renaming) {
-            if (Files.isDirectory(snapshot)) {
-                Path discarded = snapshot.resolveSibling(TEMPORARY_PREFIX + snapshot.getFileName());
-                DurableFiles.deleteTree(discarded);
-                DurableFiles.replace(snapshot, discarded);
-                DurableFiles.deleteTree(discarded);
-            } else {
-                Files.deleteIfExists(snapshot);
+    /** Removes a file, and then those that are named after it, so that no snapshot is left without its tables. */
+    private void remove(Path base) throws IOException {
+        Files.deleteIfExists(base);
+        for (Path file : files()) {
+            if (String.valueOf(file.getFileName()).startsWith(base.getFileName() + ".")) {
+                Files.deleteIfExists(file);
             }
         }
     }
@@ -453,8 +484,12 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    private Path path(long index, String suffix) throws IOException {
-        return folder().resolve(String.format(Locale.ROOT, "%016x%s", index, suffix));
+    private Path path(long index) throws IOException {
+        return folder().resolve(hex(index) + FILE);
+    }
+
+    private static String hex(long index) {
+        return String.format(Locale.ROOT, "%016x", index);
     }
 
     private synchronized Path folder() throws IOException {

@@ -22,12 +22,12 @@ import java.util.List;
 /** Table files of a simulated engine: one file of keys, which the store adopts as one batch. */
 record SimulatedTables(StorageEngine engine) implements TableFiles {
     @Override
-    public boolean canShare(Path folder) {
+    public boolean canShare(Path base) {
         return true;
     }
 
     @Override
-    public int write(Bucket bucket, Cursor rows, Path folder) {
+    public int write(Bucket bucket, Cursor rows, Path base) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(content)) {
             while (rows.next()) {
@@ -36,7 +36,7 @@ record SimulatedTables(StorageEngine engine) implements TableFiles {
                     out.write(field.toArray());
                 }
             }
-            Files.write(folder.resolve("table"), content.toByteArray());
+            Files.write(Path.of(base + ".table"), content.toByteArray());
         } catch (IOException e) {
             throw new StorageException("cannot write a table", e);
         }
@@ -44,14 +44,19 @@ record SimulatedTables(StorageEngine engine) implements TableFiles {
     }
 
     @Override
-    public Cursor scan(Path folder, int count) {
+    public void verify(Path base, int count) {
+        read(base);
+    }
+
+    @Override
+    public Cursor scan(Path base, int count) {
         MapStorageEngine rows = new MapStorageEngine(Buckets.ALL);
-        rows.write(read(folder), 1);
+        rows.write(read(base), 1);
         return rows.scan(Buckets.KEY, Bytes.EMPTY, null, false);
     }
 
     @Override
-    public void adopt(Bucket bucket, Path folder, int count) {
+    public void adopt(Bucket bucket, Path base, int count) {
         long mark;
         try (StorageSnapshot view = engine.snapshot();
                 Cursor present = view.scan(bucket, Bytes.EMPTY, null, false)) {
@@ -60,12 +65,12 @@ record SimulatedTables(StorageEngine engine) implements TableFiles {
             }
             mark = view.mark();
         }
-        engine.write(read(folder), mark);
+        engine.write(read(base), mark);
     }
 
-    private static WriteBatch read(Path folder) {
+    private static WriteBatch read(Path base) {
         try {
-            ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(folder.resolve("table")));
+            ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(Path.of(base + ".table")));
             WriteBatch batch = new WriteBatch();
             while (content.hasRemaining()) {
                 batch.put(Buckets.KEY, field(content), field(content));

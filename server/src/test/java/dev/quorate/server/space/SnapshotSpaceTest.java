@@ -82,9 +82,18 @@ class SnapshotSpaceTest {
 
     @Test
     void needsNoSecondCopyOfFilesThatTheStoreAdopts() {
-        assertThat(space().measure(true).test(5 * MIB)).isTrue();
-        assertThat(space().measure(true).test(6 * MIB)).isFalse();
-        assertThat(space().reject(6 * MIB, true, true)).hasMessageContaining("and a margin need 6815744 bytes");
+        assertThat(space().measure().test(5L * MIB, 0L)).isTrue();
+        assertThat(space().measure().test(6L * MIB, 0L)).isFalse();
+        assertThat(space().reject(6 * MIB, 0, true)).hasMessageContaining("and a margin need 6815744 bytes");
+    }
+
+    @Test
+    void countsACopyThatIsLargerThanTheSnapshot() {
+        SnapshotSpace space = space();
+        assertThat(space.measure().test(2L * MIB, 2L * MIB)).isTrue();
+        assertThat(space.measure().test(2L * MIB, 4L * MIB)).isFalse();
+        assertThat(space.reject(2 * MIB, 4 * MIB, false)).hasMessageContaining("need 6553600 bytes");
+        assertThat(space.problems()).hasSize(1);
     }
 
     @Test
@@ -124,7 +133,7 @@ class SnapshotSpaceTest {
         store(4);
         space.checkReplacement();
 
-        assertThat(space.reject(9 * MIB, false, false)).hasMessageEndingWith("restart this member; " + kept);
+        assertThat(space.reject(9 * MIB, 9 * MIB, false)).hasMessageEndingWith("restart this member; " + kept);
         assertThat(space.problems())
                 .hasSize(2)
                 .allSatisfy(problem -> assertThat(problem.toString()).contains("; " + kept));

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,17 +106,22 @@ class RowTransferTest {
 
     @Test
     void sendsTheFileToAFollowerThatNamesAnotherFormOrNone() throws IOException {
-        for (CompletionStage<Bytes> answer : List.of(
-                CompletableFuture.completedFuture(Bytes.utf8("QUOROWS2")),
-                failed(Reason.NOT_HANDLED),
-                failed(Reason.REFUSED),
-                failed(Reason.UNKNOWN_OUTCOME))) {
+        for (CompletionStage<Bytes> answer :
+                List.of(CompletableFuture.completedFuture(Bytes.utf8("QUOROWS2")), failed(Reason.NOT_HANDLED))) {
             try (OutgoingSnapshot snapshot = outgoing(answer)) {
                 assertThat(snapshot.openFor(2)).isEmpty();
             }
         }
-        try (OutgoingSnapshot snapshot = outgoing(failed(Reason.UNREACHABLE))) {
-            assertThatThrownBy(() -> snapshot.openFor(2)).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void failsTheAttemptWithoutADefiniteAnswer() {
+        for (Reason reason : List.of(Reason.UNKNOWN_OUTCOME, Reason.REFUSED, Reason.UNREACHABLE)) {
+            try (OutgoingSnapshot snapshot = outgoing(failed(reason))) {
+                assertThatThrownBy(() -> snapshot.openFor(2), "%s", reason)
+                        .isInstanceOf(IOException.class)
+                        .hasMessageContaining("planted");
+            }
         }
     }
 
@@ -154,7 +160,12 @@ class RowTransferTest {
         byte[] whole = stream(200_000);
         receive(whole, INDEX);
         ReceivedSnapshots received = receive(whole, INDEX); // a leader may send the same snapshot again
-        Path file = folder.resolve("0000000000000007.snap.rows").resolve(ReceivedRows.FILE);
+        Path file;
+        try (Stream<Path> files = Files.list(folder)) {
+            List<Path> all = files.toList();
+            assertThat(all).hasSize(1);
+            file = all.get(0);
+        }
         byte[] saved = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(saved, saved.length - 1));
 

@@ -489,6 +489,25 @@ final class BboltEngine implements StorageEngine {
         return meta.pages() * meta.pageBytes() + uncommittedBytes(now);
     }
 
+    /** Counts the leaves as {@link TreeWriter} fills them. Branches add about a hundredth. */
+    @Override
+    public long pageBytes(Cursor rows) {
+        long page = view.version().meta().pageBytes();
+        long pages = 0;
+        long free = 0;
+        while (rows.next()) {
+            long row = (long) Layout.ELEMENT_BYTES
+                    + rows.key().length()
+                    + rows.value().length();
+            if (row > free) {
+                pages += (Layout.PAGE_HEADER_BYTES + row + page - 1) / page;
+                free = page - Layout.PAGE_HEADER_BYTES;
+            }
+            free -= row;
+        }
+        return pages * page;
+    }
+
     @Override
     public long diskBytesNeeded() {
         return uncommittedBytes(view);

@@ -19,7 +19,7 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.TableProperties;
 
-/** Tables {@code 0.sst}, {@code 1.sst} and so on in a directory. The store adopts them by hard links. */
+/** Tables {@code base.0.sst}, {@code base.1.sst} and so on. The store adopts them by hard links. */
 final class RocksTables implements TableFiles {
     private final RocksEngine engine;
     private final Path store;
@@ -29,14 +29,18 @@ final class RocksTables implements TableFiles {
         this.store = store;
     }
 
-    private static Path table(Path folder, int number) {
-        return folder.resolve(number + ".sst");
+    private static Path file(Path base, String suffix) {
+        return base.resolveSibling(base.getFileName() + "." + suffix);
+    }
+
+    private static Path table(Path base, int number) {
+        return file(base, number + ".sst");
     }
 
     @Override
-    public boolean canShare(Path folder) {
+    public boolean canShare(Path base) {
         try {
-            Files.delete(Files.createLink(folder.resolve("probe"), store.resolve("CURRENT")));
+            Files.delete(Files.createLink(file(base, "probe"), store.resolve("CURRENT")));
             return true;
         } catch (IOException | UnsupportedOperationException e) {
             return false; // another mount, or a file system without hard links
@@ -44,40 +48,54 @@ final class RocksTables implements TableFiles {
     }
 
     @Override
-    public int write(Bucket bucket, Cursor rows, Path folder) {
+    public int write(Bucket bucket, Cursor rows, Path base) {
         try (Options options = engine.copyOptions()) {
             SortedTables tables = new SortedTables(options);
             int count = 0;
             boolean more = rows.next();
             while (more) {
-                more = tables.write(bucket, rows, table(folder, count++));
+                more = tables.write(bucket, rows, table(base, count++));
             }
             return count;
         } catch (RocksDBException e) {
-            throw new StorageException("cannot write a table in " + folder + ": " + e.getMessage(), e);
+            throw new StorageException("cannot write a table of " + base + ": " + e.getMessage(), e);
         }
     }
 
     @Override
-    public void adopt(Bucket bucket, Path folder, int count) {
+    public void verify(Path base, int count) {
+        try (Options options = engine.copyOptions()) {
+            for (int i = 0; i < count; i++) {
+                try (SstFileReader reader = new SstFileReader(options)) {
+                    reader.open(table(base, i).toString());
+                    reader.verifyChecksum();
+                }
+            }
+        } catch (RocksDBException e) {
+            throw unreadable(base, e);
+        }
+    }
+
+    @Override
+    public void adopt(Bucket bucket, Path base, int count) {
         List<String> links = new ArrayList<>();
         long rowBytes = 0;
         boolean linked = true;
         try (Options options = engine.copyOptions()) {
             for (int i = 0; i < count; i++) {
-                Path table = table(folder, i);
+                Path table = table(base, i);
                 try (SstFileReader reader = new SstFileReader(options)) {
                     reader.open(table.toString());
                     TableProperties sums = reader.getTableProperties();
                     rowBytes +=
                             RocksEngine.rowBytes(sums.getRawKeySize(), sums.getRawValueSize(), sums.getNumEntries());
                 }
-                Path link = folder.resolve(i + ".link"); // RocksDB deletes the name that it is given
+                Path link = file(base, i + ".link"); // RocksDB deletes the name that it is given
                 linked = linked && tryLink(link, table);
                 links.add((linked ? link : table).toString());
             }
         } catch (RocksDBException e) {
-            throw unreadable(folder, e);
+            throw unreadable(base, e);
         }
         if (count > 0) {
             engine.ingest(bucket, links, linked, rowBytes);
@@ -94,21 +112,21 @@ final class RocksTables implements TableFiles {
         }
     }
 
-    private static StorageException unreadable(Path folder, RocksDBException e) {
+    private static StorageException unreadable(Path base, RocksDBException e) {
         return new StorageException(
-                "cannot read the tables in " + folder + ": " + e.getMessage(), RocksEngine.classified(e));
+                "cannot read the tables of " + base + ": " + e.getMessage(), RocksEngine.classified(e));
     }
 
     @Override
-    public Cursor scan(Path folder, int count) {
-        return new Rows(engine.copyOptions(), folder, count);
+    public Cursor scan(Path base, int count) {
+        return new Rows(engine.copyOptions(), base, count);
     }
 
     /** Rows of all tables, of which one is open at a time. */
     private static final class Rows implements Cursor {
         private final Options options;
         private final ReadOptions reading = new ReadOptions().setFillCache(false);
-        private final Path folder;
+        private final Path base;
         private final int count;
         private int opened;
         private @Nullable SstFileReader reader;
@@ -116,9 +134,9 @@ final class RocksTables implements TableFiles {
         private Bytes key = Bytes.EMPTY;
         private Bytes value = Bytes.EMPTY;
 
-        Rows(Options options, Path folder, int count) {
+        Rows(Options options, Path base, int count) {
             this.options = options;
-            this.folder = folder;
+            this.base = base;
             this.count = count;
         }
 
@@ -141,7 +159,7 @@ final class RocksTables implements TableFiles {
                 rows.next();
                 return true;
             } catch (RocksDBException e) {
-                throw unreadable(folder, e);
+                throw unreadable(base, e);
             }
         }
 
@@ -149,7 +167,7 @@ final class RocksTables implements TableFiles {
             closeTable();
             SstFileReader table = new SstFileReader(options);
             reader = table;
-            table.open(table(folder, opened++).toString());
+            table.open(table(base, opened++).toString());
             SstFileReaderIterator rows = table.newIterator(reading);
             iterator = rows;
             rows.seekToFirst();

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,8 +61,10 @@ class AdoptedTablesTest {
         try (Wal log = Wal.create(WalOptions.of(wal, snap, Bytes.EMPTY), 2, TestMember.CLUSTER)) {
             log.install(snapshot);
         }
-        table = snap.resolve(String.format(Locale.ROOT, "%016x.snap.rows", snapshot.index()))
-                .resolve("0.sst");
+        table = files(snap).stream()
+                .filter(file -> file.toString().endsWith(".0.sst"))
+                .findAny()
+                .orElseThrow();
     }
 
     private static StorageEngine open(Path member) throws IOException {
@@ -119,7 +120,8 @@ class AdoptedTablesTest {
                     .filteredOn(file -> isSame(file, written))
                     .hasSize(1);
         }
-        assertThat(table.getParent()).doesNotExist();
+        assertThat(files(member.resolve("snap")))
+                .noneMatch(file -> file.toString().contains(".rows"));
     }
 
     private static boolean isSame(Path one, Path other) {
@@ -175,6 +177,31 @@ class AdoptedTablesTest {
             engine.write(new WriteBatch().put(Buckets.KEY, Bytes.utf8("stale"), Bytes.EMPTY), 1);
             received(member).recover(engine, snapshot.mark());
             assertInstalled(engine);
+        }
+    }
+
+    /** Release 0.0.5 removes only such files, and stops at the first directory with that prefix. */
+    @Test
+    void savesOnlyFilesThatAnEarlierReleaseRemoves() throws IOException {
+        try (Stream<Path> saved = Files.list(member.resolve("snap"))) {
+            assertThat(saved.filter(file -> !file.toString().endsWith(".snap")))
+                    .hasSize(2)
+                    .allMatch(file -> Files.isRegularFile(file)
+                            && String.valueOf(file.getFileName()).startsWith("tmp"));
+        }
+    }
+
+    @Test
+    void leavesTheStoreUnchangedIfATableIsDamaged() throws IOException {
+        byte[] content = Files.readAllBytes(table);
+        content[100] ^= 1;
+        Files.write(table, content);
+        try (StorageEngine engine = open(member)) {
+            engine.write(new WriteBatch().put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(1)), 1);
+            List<Bytes> before = rows(engine);
+            assertThatThrownBy(() -> received(member).recover(engine, snapshot.mark()))
+                    .hasMessageContaining("checksum mismatch");
+            assertThat(rows(engine)).isEqualTo(before);
         }
     }
 

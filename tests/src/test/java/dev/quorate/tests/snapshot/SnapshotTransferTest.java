@@ -3,6 +3,7 @@ package dev.quorate.tests.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.WatchStream;
@@ -27,8 +28,11 @@ import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.LeaseRecord;
+import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
+import dev.quorate.server.transfer.TransferProgress;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +55,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,7 +163,11 @@ class SnapshotTransferTest {
             source.awaitCompacted();
 
             Snapshot snapshot = form.equals("rows") ? source.sendRowsTo(target) : source.sendSnapshotTo(target);
-            assertThat(files()).containsExactly(String.format(Locale.ROOT, "%016x.snap.%s", history.lastIndex(), form));
+            String name = form.equals("rows") ? "tmp%016x-\\d+\\.rows" : "%016x\\.snap\\.db";
+            assertThat(files())
+                    .singleElement()
+                    .asString()
+                    .matches(String.format(Locale.ROOT, name, history.lastIndex()));
             assertThat(target.machine.appliedIndex()).isLessThan(snapshot.index());
             target.install(snapshot);
 
@@ -192,6 +201,45 @@ class SnapshotTransferTest {
                     TestMember again = new TestMember(engine, received(), 2)) {
                 assertThat(again.machine.appliedIndex()).isEqualTo(history.lastIndex());
             }
+        }
+    }
+
+    /** A page of bbolt holds only one row of this size, so the store is almost twice as large as the snapshot. */
+    @ParameterizedTest
+    @CsvSource({"bbolt,rows", "bbolt,db", "h2,rows"})
+    void asksForTheSpaceThatAnEmptyStoreTakes(String to, String form) throws IOException {
+        List<Long> copies = new ArrayList<>();
+        ReceivedSnapshots checked = received();
+        checked.checkSpace(new ReceivedSnapshots.SpaceCheck() {
+            @Override
+            public BiPredicate<Long, Long> measure() {
+                return (bytes, copy) -> copies.add(copy);
+            }
+
+            @Override
+            public IOException reject(long snapshotBytes, long copyBytes, boolean temporary) {
+                throw new AssertionError("everything fits");
+            }
+        });
+        try (StorageEngine sourceEngine = TestMember.open("memory", work);
+                StorageEngine targetEngine = TestMember.open(to, work.resolve("target"));
+                TestMember source = new TestMember(sourceEngine, received(), 1)) {
+            CommittedLog history = new CommittedLog(1, 300);
+            source.apply(history.from(1), 50);
+            WriteBatch rows = new WriteBatch();
+            for (int i = 0; i < 2000; i++) {
+                rows.put(Buckets.KEY, RevisionKeys.of(2L + i, 0), Bytes.wrap(new byte[i % 10 == 0 ? 5000 : 2100]));
+            }
+            sourceEngine.write(rows, history.lastIndex());
+            StateSnapshot sent = source.machine.takeSnapshot();
+            try (OutgoingSnapshot state = (OutgoingSnapshot) sent.state();
+                    InputStream content = form.equals("rows") ? state.openRows() : state.open();
+                    TransferProgress.Step step = new TransferProgress(() -> 0).begin("", "")) {
+                checked.receive(sent.snapshot(), content, targetEngine, () -> () -> {}, step);
+            }
+            checked.recover(targetEngine, sent.snapshot().mark());
+
+            assertThat(copies.get(copies.size() - 1)).isCloseTo(targetEngine.sizeOnDisk(), withinPercentage(3));
         }
     }
 
