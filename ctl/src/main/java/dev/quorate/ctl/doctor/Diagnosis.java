@@ -161,7 +161,7 @@ final class Diagnosis {
     /**
      * Reports members that are far behind the leader. It takes the larger of two figures: the entries that the member
      * has not stored, from the leader's metrics, and the entries that it has not applied, from its own status. The
-     * leader's own report is preferred, because it has the rates and the time left.
+     * report of a member is preferred, because it has the rates and the time left.
      */
     private void lag() {
         Map<String, String> reports = new HashMap<>();

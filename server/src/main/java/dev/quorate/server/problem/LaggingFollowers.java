@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Reports each follower that is far behind this leader, with its speed and the time that it still needs. Its methods
- * are called by one thread at a time.
+ * Reports each follower that is far behind its leader, with its speed and the time that it still needs. Its methods are
+ * called by one thread at a time.
  */
 final class LaggingFollowers implements ProblemList.Journal {
     private static final Logger LOG = Logs.of(LaggingFollowers.class);
@@ -28,10 +28,11 @@ final class LaggingFollowers implements ProblemList.Journal {
     private Map<Long, Window> windows = Map.of();
 
     /**
-     * @param commitIndex that of the leader
-     * @param matchIndex the last entry that the follower has confirmed
+     * @param verb "receives" if the leader measures the follower, and "applies" if that measures itself
+     * @param commitIndex the last entry that is known to be committed
+     * @param matchIndex the last entry that the follower has confirmed or applied
      */
-    record Follower(long id, String name, long commitIndex, long matchIndex) {}
+    record Follower(long id, String name, String verb, long commitIndex, long matchIndex) {}
 
     /** @param speed describes the previous window; empty if there was none */
     private record Window(Follower start, long nanos, String speed) {}
@@ -70,7 +71,7 @@ final class LaggingFollowers implements ProblemList.Journal {
             return "";
         }
         double seconds = nanos / 1e9;
-        String rates = ". It receives " + Math.round(received / seconds) + " entries per second, and "
+        String rates = ". It " + now.verb + " " + Math.round(received / seconds) + " entries per second, and "
                 + Math.round(written / seconds) + " are written";
         if (received <= written) {
             return rates + ", so it cannot catch up";

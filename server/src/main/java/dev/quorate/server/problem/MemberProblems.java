@@ -109,12 +109,17 @@ public final class MemberProblems {
 
     private List<LaggingFollowers.Follower> followers() {
         List<LaggingFollowers.Follower> followers = new ArrayList<>();
+        ConsensusStatus own = consensus.status();
         for (var other : member.membership().members()) {
+            String name = other.name().isEmpty() ? Long.toHexString(other.id()) : other.name();
             long match = member.matchIndexOf(other.id());
             double lag = member.lagOf(other.id());
-            if (lag > 0) {
-                String name = other.name().isEmpty() ? Long.toHexString(other.id()) : other.name();
-                followers.add(new LaggingFollowers.Follower(other.id(), name, match + (long) lag, match));
+            if (other.id() == own.memberId() && own.leaderId() != 0 && own.leaderId() != own.memberId()) {
+                // The leader does not see the entries that a follower has stored, but not yet applied.
+                followers.add(new LaggingFollowers.Follower(
+                        other.id(), name, "applies", own.commitIndex(), own.appliedIndex()));
+            } else if (lag > 0) {
+                followers.add(new LaggingFollowers.Follower(other.id(), name, "receives", match + (long) lag, match));
             }
         }
         return followers;

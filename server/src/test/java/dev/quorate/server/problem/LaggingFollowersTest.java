@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class LaggingFollowersTest {
     private long seconds;
-    private Follower follower = new Follower(2, "m2", 0, 0);
+    private Follower follower = new Follower(2, "m2", "receives", 0, 0);
     private final LaggingFollowers lag = new LaggingFollowers(() -> List.of(follower), new Clock() {
         @Override
         public long monotonicNanos() {
@@ -28,7 +28,7 @@ class LaggingFollowersTest {
 
     private Stream<String> afterTenSeconds(long commitIndex, long matchIndex) {
         seconds += 10;
-        follower = new Follower(2, "m2", commitIndex, matchIndex);
+        follower = new Follower(2, "m2", "receives", commitIndex, matchIndex);
         return lag.problems().stream().map(Problem::cause);
     }
 
