@@ -12,8 +12,8 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link SavedIndex} of a new store from the records that are copied into it, so that its first start need
- * not read them. Not thread-safe.
+ * Builds the key index of a new store from the records that are copied into it, so that they need not be read again.
+ * Not thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class IndexBuilder {
@@ -49,6 +49,11 @@ public final class IndexBuilder {
     private void giveUp(String reason) {
         loader = null;
         problem = reason;
+    }
+
+    /** Returns the index so far, or an empty one if the builder has given up. The caller reads the missing records. */
+    IndexLoader loader() {
+        return loader == null ? new IndexLoader() : loader;
     }
 
     /**

@@ -160,14 +160,23 @@ public final class SnapshotTransfer {
                     engine,
                     snapshot.mark(),
                     step,
-                    replacement -> state.store().writer().replace(() -> {
-                        replacement.run();
-                        step.continueWith("building the key index of an installed snapshot");
-                        if (LoggedMembers.areNeeded(engine)) { // after a crash, the next start does this
-                            new LoggedMembers(engine, snapshot.mark().confState(), snapshot.data()).correctRows();
-                        }
-                        state.reload(); // leases first: the store attaches keys to them
-                    }));
+                    (replacement, keys) -> state.store()
+                            .writer()
+                            .replace(
+                                    () -> {
+                                        replacement.run();
+                                        step.continueWith("building the key index of an installed snapshot");
+                                        if (LoggedMembers.areNeeded(
+                                                engine)) { // after a crash, the next start does this
+                                            new LoggedMembers(
+                                                            engine,
+                                                            snapshot.mark().confState(),
+                                                            snapshot.data())
+                                                    .correctRows();
+                                        }
+                                        state.reload(); // leases first: the store attaches keys to them
+                                    },
+                                    keys));
         }
         installing = false;
         onInstalled.run();

@@ -9,6 +9,7 @@ import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.TableFiles;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.mvcc.IndexBuilder;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import java.io.IOException;
@@ -37,15 +38,17 @@ final class ReceivedRows {
      *
      * @param path the name that the file gets when it is complete
      * @param tables takes the keys; null to keep them in the file
+     * @param keys gets each row that goes into the tables
      */
-    static long save(RowStream.Reader rows, OutputStream file, Path path, @Nullable TableFiles tables)
+    static long save(
+            RowStream.Reader rows, OutputStream file, Path path, @Nullable TableFiles tables, IndexBuilder keys)
             throws IOException {
         RowStream.Writer saved = new RowStream.Writer(file, rows.estimatedBytes());
         int tableCount = 0;
         long index = 0;
         for (Bucket bucket : Buckets.ALL) {
             if (tables != null && bucket.equals(Buckets.KEY)) {
-                tableCount = tables.write(bucket, rows, path);
+                tableCount = tables.write(bucket, new ObservedRows(rows, keys::add), path);
             } else {
                 while (rows.next()) {
                     saved.row(rows.key(), rows.value());
@@ -72,16 +75,17 @@ final class ReceivedRows {
     }
 
     /**
-     * Verifies all files, and returns the number of tables.
+     * Verifies the files, and returns the number of tables.
      *
+     * @param readsTables whether to verify the tables too
      * @throws SnapshotException if a file is missing or damaged
      */
-    static int verify(Path path, StorageEngine engine) {
+    static int verify(Path path, StorageEngine engine, boolean readsTables) {
         try (InputStream file = Files.newInputStream(path)) {
             RowStream.Reader rows = new RowStream.Reader(file);
             Buckets.ALL.forEach(bucket -> skip(rows));
             int tableCount = rows.end();
-            if (tableCount > 0) {
+            if (tableCount > 0 && readsTables) {
                 tables(engine).verify(path, tableCount);
             }
             return tableCount;

@@ -2,6 +2,7 @@
 package dev.quorate.server.transfer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.JvmMemory;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
@@ -12,6 +13,7 @@ import dev.quorate.api.storage.TableFiles;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
+import dev.quorate.mvcc.IndexBuilder;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
@@ -30,8 +32,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -72,6 +75,10 @@ public final class ReceivedSnapshots implements AutoCloseable {
     private final boolean temporary;
     private @Nullable Path folder;
     private volatile @Nullable SpaceCheck space;
+    private final AtomicReference<@Nullable Indexed> latest = new AtomicReference<>();
+
+    /** Tables that this process has written for an empty store, and the key index of their rows. */
+    private record Indexed(Path rows, IndexBuilder keys) {}
 
     private ReceivedSnapshots(Path parent, boolean temporary, @Nullable SnapshotFormat format) {
         this.parent = parent;
@@ -153,6 +160,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
                 folder(), TEMPORARY_PREFIX + hex(snapshot.index()) + "-", (isRows ? ROWS : "") + PART);
         Path base =
                 incoming.resolveSibling(String.valueOf(incoming.getFileName()).replace(PART, ""));
+        latest.set(null); // two indexes would need twice the memory
+        IndexBuilder keys = new IndexBuilder(JvmMemory.heapBytes() / 4);
         try {
             TableFiles tables = engine.tableFiles()
                     .filter(own -> isRows && ReceivedRows.hasNoKeys(engine) && own.canShare(base))
@@ -166,7 +175,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
                     if (isRows) {
                         RowStream.Reader rows = new RowStream.Reader(content);
                         progress.expect(rows.estimatedBytes());
-                        checkIndex(ReceivedRows.save(rows, out, base, tables), snapshot.mark());
+                        checkIndex(ReceivedRows.save(rows, out, base, tables, keys), snapshot.mark());
                     } else {
                         copy(content, out);
                     }
@@ -179,6 +188,9 @@ public final class ReceivedSnapshots implements AutoCloseable {
                 throw Objects.requireNonNull(check).reject(meter.bytes, meter.copyBytes(), besideAnother);
             }
             Path target = keep(incoming, isRows ? base : path(snapshot.index()), snapshot.index());
+            if (tables != null) {
+                latest.set(new Indexed(base, keys));
+            }
             LOG.atInfo()
                     .addKeyValue("path", target)
                     .addKeyValue("bytes", meter.bytes)
@@ -346,30 +358,40 @@ public final class ReceivedSnapshots implements AutoCloseable {
     public void verify(long index, StorageEngine engine) {
         Path found = find(index);
         if (isRows(found)) {
-            ReceivedRows.verify(found, engine);
+            ReceivedRows.verify(found, engine, true);
         } else {
             open(found).close();
         }
     }
 
     /**
-     * Verifies a received snapshot again, and {@linkplain StoreReplacement#install installs} it.
+     * Verifies a received snapshot again, and {@linkplain StoreReplacement#install installs} it. Tables that this
+     * process has written for an empty store are not read again: their rows were verified on arrival, and no keys are
+     * at stake.
      *
-     * @param around runs the task that changes the store, once the snapshot is verified
+     * @param around runs the task that changes the store, once the snapshot is verified. It also gets the part of the
+     *     key index that is built already
      * @throws SnapshotException if it does not exist or is corrupt
      */
     public void install(
-            StorageEngine engine, SnapshotMark mark, TransferProgress.Step progress, Consumer<Runnable> around) {
+            StorageEngine engine,
+            SnapshotMark mark,
+            TransferProgress.Step progress,
+            BiConsumer<Runnable, IndexBuilder> around) {
         Path found = find(mark.index());
+        Indexed indexed = latest.getAndSet(null);
+        IndexBuilder built =
+                indexed != null && indexed.rows.equals(found) && ReceivedRows.hasNoKeys(engine) ? indexed.keys : null;
+        IndexBuilder keys = Objects.requireNonNullElseGet(built, () -> new IndexBuilder(0));
         if (isRows(found)) {
-            int tableCount = ReceivedRows.verify(found, engine);
-            around.accept(() -> ReceivedRows.install(found, tableCount, engine, mark, progress));
+            int tableCount = ReceivedRows.verify(found, engine, built == null);
+            around.accept(() -> ReceivedRows.install(found, tableCount, engine, mark, progress), keys);
             return;
         }
         try (SnapshotFile file = open(found)) {
             progress.expect(file.sizeBytes());
             around.accept(
-                    () -> StoreReplacement.begin(engine, mark, bytes -> {}).takeAll(file, progress::counting));
+                    () -> StoreReplacement.begin(engine, mark, bytes -> {}).takeAll(file, progress::counting), keys);
         }
     }
 
@@ -450,7 +472,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
                     .addKeyValue("snapshot-index", logSnapshot.index())
                     .log("recovering from snapshot backend");
             try (TransferProgress.Step untimed = new TransferProgress(() -> 0).begin("", "")) {
-                install(engine, logSnapshot, untimed, Runnable::run);
+                install(engine, logSnapshot, untimed, (replacement, keys) -> replacement.run());
             } catch (SnapshotException e) {
                 throw new SnapshotException(
                         "the log starts at the snapshot with index " + logSnapshot.index()

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.transfer;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageReader.Cursor;
@@ -96,34 +95,7 @@ public final class TransferProgress {
 
         /** Returns the same rows, each of which advances this step. */
         Cursor counting(Cursor rows) {
-            return new Cursor() {
-                private Bytes value = Bytes.EMPTY;
-
-                @Override
-                public boolean next() {
-                    boolean found = rows.next();
-                    if (found) {
-                        value = rows.value();
-                        advance((long) rows.key().length() + value.length());
-                    }
-                    return found;
-                }
-
-                @Override
-                public Bytes key() {
-                    return rows.key();
-                }
-
-                @Override
-                public Bytes value() {
-                    return value;
-                }
-
-                @Override
-                public void close() {
-                    rows.close();
-                }
-            };
+            return new ObservedRows(rows, (key, value) -> advance((long) key.length() + value.length()));
         }
 
         @Override

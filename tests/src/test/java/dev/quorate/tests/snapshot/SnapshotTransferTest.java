@@ -204,6 +204,41 @@ class SnapshotTransferTest {
         }
     }
 
+    @Test
+    void indexesTheKeysOfAnEmptyMemberWhileTheyArrive() throws IOException {
+        CommittedLog history = history(3);
+        extend(history);
+        List<Bytes> scannedFrom = new ArrayList<>();
+        try (StorageEngine sourceEngine = TestMember.open("memory", work);
+                StorageEngine targetEngine = TestMember.open("rocksdb", work.resolve("target"));
+                TestMember source = new TestMember(sourceEngine, received(), 1);
+                TestMember target = new TestMember(noteScansOfKeys(targetEngine, scannedFrom), received(), 2)) {
+            source.apply(history.from(1), 50);
+            source.awaitCompacted();
+            Snapshot snapshot = source.sendRowsTo(target);
+            target.install(snapshot);
+
+            assertThat(scannedFrom)
+                    .endsWith(RevisionKeys.of(source.hashKv().header().revision() + 1, 0));
+            history.add(new Command.LeaseRevoke(72)); // deletes the keys that the index has attached to it
+            source.apply(history.from(snapshot.index() + 1), 10);
+            target.apply(history.from(snapshot.index() + 1), 10);
+            assertSame(source, target, 3);
+        }
+    }
+
+    private static StorageEngine noteScansOfKeys(StorageEngine engine, List<Bytes> starts) {
+        return (StorageEngine) Proxy.newProxyInstance(
+                StorageEngine.class.getClassLoader(),
+                new Class<?>[] {StorageEngine.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("scan") && arguments[0].equals(Buckets.KEY)) {
+                        starts.add((Bytes) arguments[1]);
+                    }
+                    return method.invoke(engine, arguments);
+                });
+    }
+
     /** A page of bbolt holds only one row of this size, so the store is almost twice as large as the snapshot. */
     @ParameterizedTest
     @CsvSource({"bbolt,rows", "bbolt,db", "h2,rows"})
