@@ -92,7 +92,7 @@ public final class SimulatedLog implements RaftLog {
     public void release(long index) {
         rules.require(
                 index <= disk.mark().index(), "the log is truncated only up to its last snapshot", process, index);
-        disk.release(index - chance.dice(2) * chance.dice(SPARE_ENTRIES_MAX));
+        disk.release(index - (long) chance.dice(2) * chance.dice(SPARE_ENTRIES_MAX));
     }
 
     @Override
