@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
@@ -11,8 +12,12 @@ import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Consensus.ReadIndexListener;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
+import dev.quorate.raft.spi.PeerTransport;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -400,6 +405,33 @@ final class RaftNodeClusterTest {
         propose(cluster, 3);
         cluster.settle();
         assertThat(cluster.history().answeredWrites()).isEqualTo(11);
+    }
+
+    @Test
+    void endsTheTransferOfASnapshotWhenALaterTermBegins() {
+        ManualCluster cluster = ledBy(3, 1);
+        startSnapshotTransfer(cluster);
+        Message snapshot = cluster.inFlight(MessageType.SNAPSHOT).get(0);
+        cluster.refuseSnapshots();
+        PeerTransport.Receiver follower = Objects.requireNonNull(cluster.life(3).receiver());
+        ByteArrayInputStream content = new ByteArrayInputStream(new byte[4 << 20]) {
+            @Override
+            public synchronized int read(byte[] target, int offset, int length) {
+                if (pos == 2 << 20) {
+                    follower.receive(Message.of(MessageType.HEARTBEAT)
+                            .from(2)
+                            .to(3)
+                            .term(snapshot.term() + 1)
+                            .build());
+                }
+                return super.read(target, offset, Math.min(length, 1024 - pos % 1024));
+            }
+        };
+
+        assertThatThrownBy(() -> follower.receiveSnapshot(snapshot, content))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("term " + (snapshot.term() + 1) + " has begun");
+        assertThat(content.available()).isPositive();
     }
 
     /** Otherwise the follower would need another snapshot, as long as clients write fast enough. */
