@@ -153,7 +153,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
     public void receive(
             Snapshot snapshot, InputStream state, StorageEngine engine, SyncTimer syncs, TransferProgress.Step progress)
             throws IOException {
-        boolean besideAnother = files().stream().anyMatch(file -> name(file).matches());
+        boolean besideAnother = files().stream()
+                .anyMatch(file -> name(file).matches() || file.toString().endsWith(PART));
         byte[] start = state.readNBytes(RowStream.MAGIC.length());
         boolean isRows = Bytes.wrap(start).equals(RowStream.MAGIC);
         Path incoming = Files.createTempFile(

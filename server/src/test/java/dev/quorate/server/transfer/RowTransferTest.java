@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,7 +97,10 @@ class RowTransferTest {
     }
 
     private ReceivedSnapshots receive(byte[] content, long index) throws IOException {
-        ReceivedSnapshots received = ReceivedSnapshots.in(folder, new NoLayout());
+        return receive(ReceivedSnapshots.in(folder, new NoLayout()), content, index);
+    }
+
+    private ReceivedSnapshots receive(ReceivedSnapshots received, byte[] content, long index) throws IOException {
         try (TransferProgress.Step step = progress.begin("", "receiving")) {
             Snapshot snapshot = new Snapshot(mark(index), Bytes.EMPTY);
             received.receive(snapshot, new ByteArrayInputStream(content), target, () -> () -> {}, step);
@@ -176,6 +180,28 @@ class RowTransferTest {
         received.recover(target, mark(INDEX));
         assertThat(target.get(Buckets.KEY, KEY)).isEqualTo(source.get(Buckets.KEY, KEY));
         assertThat(folder).isEmptyDirectory();
+    }
+
+    /** Only a lack of space that is not temporary stops the member. */
+    @Test
+    void takesALackOfSpaceBesideAnUnfinishedTransferForTemporary() throws IOException {
+        ReceivedSnapshots received = ReceivedSnapshots.in(folder, new NoLayout());
+        received.checkSpace(new ReceivedSnapshots.SpaceCheck() {
+            @Override
+            public BiPredicate<Long, Long> measure() {
+                return (bytes, copyBytes) -> false;
+            }
+
+            @Override
+            public IOException reject(long snapshotBytes, long copyBytes, boolean temporary) {
+                return new IOException(temporary ? "temporary" : "final");
+            }
+        });
+        byte[] whole = stream(3);
+        assertThatThrownBy(() -> receive(received, whole, INDEX)).hasMessage("final");
+
+        Files.createFile(folder.resolve("tmp0000000000000005-38.rows.part"));
+        assertThatThrownBy(() -> receive(received, whole, INDEX)).hasMessage("temporary");
     }
 
     @Test
