@@ -13,6 +13,7 @@ import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
 import java.nio.ByteBuffer;
@@ -218,6 +219,22 @@ final class RocksUpkeepTest {
 
         @Override
         public void beforeFirstRead(Runnable registration) {}
+    }
+
+    @Test
+    void freesTheRowsThatOnlyAViewNeededWhenItIsClosed() {
+        try (RocksEngine engine = open()) {
+            append(engine, 0, 3000, 1);
+            engine.flush();
+            StorageSnapshot view = engine.snapshot();
+            for (int row = 0; row < 2900; row++) {
+                engine.write(new WriteBatch().delete(ROWS, Bytes.utf8(Integer.toString(100_000 + row))), 2);
+            }
+            engine.compact();
+            long held = engine.sizeOnDisk();
+            view.close();
+            Conditions.await("the smaller store", () -> engine.sizeOnDisk() < held / 2);
+        }
     }
 
     /** The defragmentation waits for a thread of RocksDB, and there is none until the store refuses new calls. */
