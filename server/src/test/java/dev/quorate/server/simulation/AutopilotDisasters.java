@@ -6,6 +6,7 @@ import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.util.List;
+import java.util.Objects;
 
 /** Disasters that strike a whole cluster, and leave intact data behind. Random faults rarely line up like this. */
 final class AutopilotDisasters {
@@ -86,7 +87,7 @@ final class AutopilotDisasters {
         } else {
             return;
         }
-        world.awaitUnderLoad("a member is replaced", () -> pod.directory.data != data);
+        world.awaitUnderLoad("a member is replaced", () -> !Objects.equals(pod.directory.data, data));
         world.faults.endReadFaults();
         world.after(
                 world.dice(ELECTION_MILLIS / 4),
