@@ -51,7 +51,8 @@ class RaftBootstrapTest {
     }
 
     private static Entry change(long term, long index, ConfChange.Type type, long id) {
-        return new Entry(term, index, EntryType.CONF_CHANGE, new ConfChange(0, type, id, Bytes.EMPTY).encode());
+        Bytes context = type == ConfChange.Type.REMOVE_NODE ? Bytes.EMPTY : MemberRecords.encode(member(id));
+        return new Entry(term, index, EntryType.CONF_CHANGE, new ConfChange(0, type, id, context).encode());
     }
 
     private static Entry normal(long term, long index) {
