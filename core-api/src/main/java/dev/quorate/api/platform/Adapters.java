@@ -40,6 +40,7 @@ public final class Adapters {
             Map.entry("HttpEndpoint", List.of("dev.quorate.transport.http.VertxHttpEndpoint")),
             Map.entry("Metrics", List.of("dev.quorate.transport.http.PrometheusMetrics")),
             Map.entry("MetricsEndpoint", List.of("dev.quorate.transport.http.VertxMetricsEndpoint")),
+            Map.entry("ObjectStore$Provider", List.of("dev.quorate.s3.S3Provider")),
             Map.entry(
                     "PeerTransportProvider",
                     List.of(

@@ -5,7 +5,7 @@
  *
  * <p>Starting points: {@link dev.quorate.api.snapshot.SnapshotFormat}, then
  * {@link dev.quorate.api.snapshot.SnapshotImage} for writing and {@link dev.quorate.api.snapshot.SnapshotFile} for
- * reading.
+ * reading. {@link dev.quorate.api.snapshot.ObjectStore} is the port to a bucket that keeps backups.
  *
  * <p>Reading and writing need only the memory of a few rows, regardless of the size of the store. The implementation is
  * found by {@link java.util.ServiceLoader}; an embedding program that never creates a snapshot does not need one.
