@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: {node-version: 20}
-      - uses: mamba-org/setup-micromamba@v2 # for Java 25
+      - uses: mamba-org/setup-micromamba@v2 # for Java 25, SeaweedFS and age
       - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
