@@ -32,6 +32,7 @@ final class WalHistory implements LogReader {
     private volatile WalIndex earlier = new WalIndex();
     private int scannedFiles; // the last so many earlier files are in that index; guarded by scanning
     private volatile long earlierLast; // later entries from before the start have been replaced
+    private volatile long durableIndex;
     private volatile List<WalSegment> segments = List.of();
 
     /** @param earlierLast the last index in the log at the start; -1 for a new log */
@@ -41,6 +42,7 @@ final class WalHistory implements LogReader {
         this.earlierFiles = earlierFiles;
         this.earlierEnd = earlierEnd;
         this.earlierLast = earlierLast;
+        this.durableIndex = earlierLast;
     }
 
     // ---------------------------------------------------------------- called by the writer
@@ -55,7 +57,12 @@ final class WalHistory implements LogReader {
     /** Called when a snapshot replaces all entries. */
     void restartAfter(SnapshotMark mark) {
         earlierLast = -1;
+        durableIndex = mark.index();
         written.restartAfter(mark.index(), mark.term());
+    }
+
+    void setDurable(long lastIndex) {
+        durableIndex = lastIndex;
     }
 
     void setFiles(Collection<WalSegment> present) {
@@ -71,6 +78,11 @@ final class WalHistory implements LogReader {
 
     private WalIndex indexOf(long index) {
         return index <= earlierLast ? earlier : written;
+    }
+
+    @Override
+    public long durableIndex() {
+        return durableIndex;
     }
 
     @Override

@@ -116,6 +116,11 @@ public final class SimulatedLog implements RaftLog {
         }
 
         @Override
+        public long durableIndex() {
+            return disk.lastIndex();
+        }
+
+        @Override
         public long term(long index) {
             return disk.oldTerm(index);
         }

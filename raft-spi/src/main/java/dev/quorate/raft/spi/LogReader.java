@@ -39,6 +39,13 @@ public interface LogReader {
     Optional<Slice> read(long first, long committed, long bytesMax);
 
     /**
+     * Returns how far the log is durable. A leader may apply entries before its own disk has them.
+     *
+     * @return index of the last durable entry
+     */
+    long durableIndex();
+
+    /**
      * Returns the term of a committed entry, if that is known without reading.
      *
      * @param index index of the entry

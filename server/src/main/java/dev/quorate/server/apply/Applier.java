@@ -79,10 +79,14 @@ public final class Applier implements StateMachine {
     private volatile @Nullable Proposals proposals;
     private final ConfState confState; // as stored at the start
     private long appliedTerm;
+    private volatile Applied applied = new Applied(0, 0);
     private final Object installLock = new Object(); // acquired before the monitor of this object
     private final AtomicBoolean snapshotRequested = new AtomicBoolean();
     private volatile boolean installing; // set to true under installLock
     private long firstEntryTerm; // of the last empty entry in the batch; 0 if there is none
+
+    /** An applied entry, and the revision of the keys after it. */
+    public record Applied(long index, long revision) {}
 
     /**
      * Receivers of the progress of the apply thread.
@@ -158,6 +162,7 @@ public final class Applier implements StateMachine {
             engine.write(batch, last.index());
             batch.clear();
             writer.publish();
+            applied = new Applied(last.index(), writer.view().revision());
             memory.measure();
             boolean downgraded = members.updateClusterVersion();
             if (downgraded) {
@@ -254,6 +259,11 @@ public final class Applier implements StateMachine {
     @Override
     public long appliedIndex() {
         return waits.applied();
+    }
+
+    /** Returns the last entry that this process has applied; zeroes before the first. */
+    public Applied applied() {
+        return applied;
     }
 
     @Override

@@ -121,6 +121,16 @@ public final class Compactor {
         }
     }
 
+    /** Removes all rows on the calling thread, instead of {@link #start}. */
+    public void runToEnd(ExclusiveWrites exclusiveWrites) {
+        while (writer.compactionPending()) {
+            exclusiveWrites.run(this::compact);
+            if (writer.compactionPending()) {
+                writer.compactionScan(stepRows, deferredBytesMax).run();
+            }
+        }
+    }
+
     private void submit(Runnable task) {
         try {
             pool.execute(task);

@@ -10,7 +10,7 @@ import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.ProblemList;
 import java.util.List;
@@ -73,17 +73,19 @@ public final class Autopilot implements AutoCloseable {
     }
 
     /**
-     * The snapshot files that the settings name. Both suppliers block.
+     * The snapshot files that the settings name. Reading them blocks.
      *
      * @param format null if the class path has none
-     * @param backup describes a backup of this cluster in the backup directory, if there is one
+     * @param backup describes a backup of this cluster in the backup location, if there is one
      * @param initial reads the snapshot files that a bootstrap with {@code initial-snapshot} has to compare; null
      *     without that setting
+     * @param remote whether one of them is a bucket
      */
     public record SnapshotFiles(
             @Nullable SnapshotFormat format,
             Supplier<Optional<String>> backup,
-            @Nullable Supplier<List<KnownSnapshot>> initial) {}
+            @Nullable InitialSnapshots initial,
+            boolean remote) {}
 
     /**
      * Reads the record of the instance, or stores a random id in an empty directory.
@@ -100,7 +102,7 @@ public final class Autopilot implements AutoCloseable {
         ports.problems().watch(notices::current, notices);
         copies = new Copies(self, steps, notices, ports.store());
         parts = new Parts(self, steps, copies, new SeedCalls(self, ports, notices), notices, ports);
-        repair = new RepairSteps(self, steps, ports, files.format());
+        repair = new RepairSteps(self, steps, ports, files);
         startup = new Startup(parts, repair, files);
     }
 

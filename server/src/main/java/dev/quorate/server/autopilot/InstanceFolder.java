@@ -20,14 +20,11 @@ import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
 import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -149,22 +146,16 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     @Override
     public Path saveSnapshot(String name, SnapshotImage image) {
         Path file = data.toAbsolutePath().resolve(name);
-        try (InputStream content = image.content()) {
+        try {
             for (Path other : list(data)) { // the file of an export that was killed
                 if (String.valueOf(other.getFileName()).matches("backup-[-0-9TZ]+\\.db\\.tmp")) {
                     Files.delete(other);
                 }
             }
-            MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            DurableFiles.write(file, out -> {
-                new DigestInputStream(content, hash).transferTo(out);
-                out.write(hash.digest());
-            });
+            VerifiedSnapshots.write(image, file, bytes -> {});
             return file;
         } catch (IOException e) {
             throw failure("write a snapshot to", e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 

@@ -2,9 +2,7 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.Member;
-import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
@@ -25,6 +23,7 @@ import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.archive.LogMark;
 import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -35,22 +34,25 @@ import dev.quorate.server.backup.BackupOrigin;
 import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.RestorePoint;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.transfer.StoreReplacement;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Carries out the repair that the record asks for, before Raft starts. Blocks.
@@ -69,13 +71,15 @@ final class RepairSteps {
     private final Autopilot.Ports ports;
     private final InstanceStore store;
     private final @Nullable SnapshotFormat format;
+    private final @Nullable InitialSnapshots initial;
     private long loggedNanos;
 
-    RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, @Nullable SnapshotFormat format) {
+    RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, Autopilot.SnapshotFiles files) {
         this.self = self;
         this.steps = steps;
         this.ports = ports;
-        this.format = format;
+        this.format = files.format();
+        this.initial = files.initial();
         store = ports.store();
     }
 
@@ -169,14 +173,13 @@ final class RepairSteps {
         long index = own.members().size(); // as if the log had one entry for each founder
         store.backupHistory().set(known.restoredHistory());
         steps.restartLog(store.withStore((engine, log) -> {
-            try (SnapshotFile file = openChosen(known)) {
-                StoreReplacement.install(
-                        engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> logProgress(bytes, file));
-            }
+            install(engine, known, index);
+            Set<Long> formerIds = new TreeSet<>(known.content().memberIds());
+            Membership.restore(engine).members().forEach(row -> formerIds.add(row.id()));
             WriteBatch batch = new WriteBatch();
             // Mark the members of the snapshot as removed. Their ids show which later backups descend from this
             // snapshot.
-            for (long former : known.content().memberIds()) {
+            for (long former : formerIds) {
                 batch.delete(Buckets.MEMBERS, MemberRecords.key(former));
                 batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(former), MemberRecords.REMOVED);
             }
@@ -191,6 +194,60 @@ final class RepairSteps {
         }));
         ports.actions()
                 .report(Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
+    }
+
+    /** A later attempt begins again, since the record of the instance names this step until the new log exists. */
+    private void install(StorageEngine engine, KnownSnapshot known, long index) {
+        RestorePoint point = initial == null ? null : initial.pointOf(known);
+        Path download = self.config().storage().dataDir().resolve("initial-snapshot.part");
+        try (SnapshotFile file = point == null
+                ? openChosen(known)
+                : point.open(
+                        Objects.requireNonNull(format),
+                        download,
+                        bytes -> logProgress("downloaded-bytes", bytes, "file-bytes", 0))) {
+            StoreReplacement.install(
+                    engine,
+                    new SnapshotMark(index, 1, ConfState.EMPTY),
+                    file,
+                    bytes -> logProgress("written-bytes", bytes, "file-bytes", file.sizeBytes()));
+        } finally {
+            if (point != null) {
+                deleteDownload(download);
+            }
+        }
+        if (point != null) {
+            long total = point.entriesMax();
+            try (LogReplay log =
+                    new LogReplay(engine, self.config(), LogReplay.environment(ports.clock(), ports.timer()))) {
+                LogMark reached = point.replay(entries -> {
+                    logProgress(
+                            "replayed-entries",
+                            entries.get(0).index() - point.start().index(),
+                            "entries",
+                            total);
+                    // The applied index of a store never decreases, and the new log begins at this one.
+                    return log.applyAndCompact(entries.stream()
+                            .map(entry -> new Entry(1, index, entry.type(), entry.data()))
+                            .toList());
+                });
+                LOG.atInfo()
+                        .addKeyValue("revision", reached.revision())
+                        .addKeyValue("time", Instant.ofEpochMilli(reached.millis()))
+                        .addKeyValue("replayed-entries", total)
+                        .log("restored the latest archived state");
+            }
+        }
+    }
+
+    private static void deleteDownload(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("cannot delete the download of the initial snapshot");
+        }
     }
 
     private SnapshotFile openChosen(KnownSnapshot known) {
@@ -214,13 +271,11 @@ final class RepairSteps {
                 + ": put it back. To choose again, stop all seeds and move their data dirs away. Cause: " + cause);
     }
 
-    private void logProgress(long bytes, SnapshotFile file) {
+    private void logProgress(String unit, long done, String totalUnit, long total) {
         if (ports.clock().monotonicNanos() - loggedNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
             loggedNanos = ports.clock().monotonicNanos();
-            LOG.atInfo()
-                    .addKeyValue("written-bytes", bytes)
-                    .addKeyValue("file-bytes", file.sizeBytes())
-                    .log("restoring the initial snapshot");
+            LoggingEventBuilder line = LOG.atInfo().addKeyValue(unit, done);
+            (total == 0 ? line : line.addKeyValue(totalUnit, total)).log("restoring the initial snapshot");
         }
     }
 
@@ -230,20 +285,7 @@ final class RepairSteps {
             return;
         }
         respond(State.WORKING, "applying the log up to index " + lastIndex);
-        Executor never = task -> {}; // background work, such as a compaction, resumes when the member runs
-        Environment environment = new Environment(
-                ports.clock(),
-                Metrics.NONE,
-                ports.timer(),
-                new Pools(never, never, never, never, never),
-                null,
-                null,
-                null,
-                cause -> {
-                    throw new IllegalStateException("failed to apply the log", cause);
-                },
-                MemoryBudget.ofJvm(),
-                ProblemList.unused());
+        Environment environment = LogReplay.environment(ports.clock(), ports.timer());
         LogReplay.apply(engine, entries, self.config(), environment);
     }
 

@@ -17,6 +17,7 @@ import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.BackupOwner;
+import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.node.Position;
@@ -51,6 +52,7 @@ final class Startup implements AutoCloseable {
     /** For this long after its last call, an instance with data prevents a bootstrap. */
     private static final int CALLER_ELECTIONS = 10;
 
+    private static final long BUCKET_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final KnownData NO_FILES = new KnownData(List.of(), Optional.empty(), false, List.of());
 
     private final Autopilot.Parts parts;
@@ -61,6 +63,7 @@ final class Startup implements AutoCloseable {
     private final Notices notices;
     private final Autopilot.Ports ports;
     private final Autopilot.SnapshotFiles files;
+    private long readNanos; // when the files were last read
     private final RepairSteps repair;
     private Supplier<@Nullable CompletableFuture<?>> next = this::begin;
     private @Nullable PeerTransport port;
@@ -335,17 +338,24 @@ final class Startup implements AutoCloseable {
         });
     }
 
-    /** Reads the files that an empty seed has to report. Snapshots take long, so they are read only for a bootstrap. */
+    /**
+     * Reads the files that an empty seed has to report. Snapshots take long, and a bucket may hang, so both are read
+     * only for a bootstrap. Each request to a bucket has a price, so it is not read in every round.
+     */
     private void readFiles(boolean allSeedsEmpty) {
         Instance own = self.stored();
-        Supplier<List<KnownSnapshot>> initial = files.initial();
+        InitialSnapshots initial = files.initial();
         if (own == null || own.stage() != Stage.EMPTY || !self.isSeed()) {
             knownFiles = NO_FILES;
-        } else if (initial == null) {
-            knownFiles = new KnownData(List.of(), files.backup().get(), false, List.of());
-        } else {
-            knownFiles = new KnownData(
-                    List.of(), Optional.empty(), !allSeedsEmpty, allSeedsEmpty ? initial.get() : List.of());
+        } else if (!allSeedsEmpty && (initial != null || files.remote())) {
+            knownFiles = new KnownData(List.of(), Optional.empty(), true, List.of());
+        } else if (!files.remote()
+                || knownFiles.unread()
+                || ports.clock().monotonicNanos() - readNanos >= BUCKET_PAUSE_NANOS) {
+            knownFiles = initial == null
+                    ? new KnownData(List.of(), files.backup().get(), false, List.of())
+                    : new KnownData(List.of(), Optional.empty(), false, initial.find());
+            readNanos = ports.clock().monotonicNanos();
         }
     }
 

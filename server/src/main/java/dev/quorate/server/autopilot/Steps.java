@@ -93,8 +93,7 @@ final class Steps {
             self.setForcing(false); // only quoratectl recover may continue a cluster at new addresses
             return;
         }
-        if (config.cluster().autopilot().initialSnapshot().isPresent()
-                && (usable || self.now().hasData())) {
+        if (config.cluster().autopilot().restores() && (usable || self.now().hasData())) {
             LOG.info("initial-snapshot has no effect, since this instance has data");
         }
         if (flag && !self.isForcing()) {

@@ -3,21 +3,31 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.server.backup.BackupStore.Item;
+import dev.quorate.server.archive.LogLink;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.Segment;
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
+import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class BackupCatalog {
     private static final int HASH_BYTES = 32;
+    private static final int COPY_BYTES = 1 << 20;
     private static final int RECORD_BYTES_MAX = 16 << 20;
 
     final BackupStore store;
@@ -35,8 +46,52 @@ public final class BackupCatalog {
      *
      * @param known its record; null if it has none, or that cannot be read
      * @param error why its record cannot be read; otherwise empty
+     * @param tip the last segment of its history, if that is later, and this is the history's latest base
      */
-    record Entry(Item item, @Nullable KnownSnapshot known, String error) {
+    record Entry(
+            Item item,
+            @Nullable KnownSnapshot known,
+            String error,
+            @Nullable SegmentName tip) {
+        Entry(Item item, @Nullable KnownSnapshot known, String error) {
+            this(item, known, error, null);
+        }
+
+        /** Returns the state of this backup with the log up to its tip. It must have a record. */
+        KnownSnapshot latest() {
+            KnownSnapshot own = Objects.requireNonNull(known);
+            return tip == null
+                    ? own
+                    : new KnownSnapshot(own.path(), own.kind(), own.content().continuedTo(tip), own.origin());
+        }
+
+        boolean isClean() {
+            return origin() != null && !latest().content().corrupt();
+        }
+
+        /** Returns whether the log archive may continue this backup. */
+        boolean isBase() {
+            return isClean() && Objects.requireNonNull(origin()).scheduled();
+        }
+
+        long index() {
+            return Objects.requireNonNull(known).position().index();
+        }
+
+        LogLink link() {
+            return new LogLink(
+                    index(),
+                    Objects.requireNonNull(known).position().term(),
+                    Objects.requireNonNull(origin()).entryHash());
+        }
+
+        LogMark mark() {
+            return new LogMark(
+                    index(),
+                    Objects.requireNonNull(known).revision(),
+                    Objects.requireNonNull(origin()).millis());
+        }
+
         String name() {
             return item.name();
         }
@@ -55,20 +110,91 @@ public final class BackupCatalog {
         this.store = store;
     }
 
-    /** Returns the backups, the latest name first. Reads only their records. */
+    /** Returns the backups, the latest name first, with the tips of their histories. Reads only names and records. */
     List<Entry> list() throws IOException {
-        return store.list().stream()
-                .filter(item -> BackupName.millisOf(item.name()) >= 0)
-                .sorted(Comparator.comparing(Item::name).reversed())
-                .map(this::entry)
-                .toList();
+        List<Entry> backups = new ArrayList<>(listWithoutLog());
+        for (long history : backups.stream()
+                .filter(Entry::isBase)
+                .map(BackupRetention::idOf)
+                .distinct()
+                .toList()) {
+            Entry base = basesOf(backups, history).get(0);
+            List<SegmentName> log = log(history, base.index());
+            if (!log.isEmpty()) {
+                backups.set(backups.indexOf(base), new Entry(base.item, base.known, "", log.get(log.size() - 1)));
+            }
+        }
+        return backups;
+    }
+
+    List<Entry> listWithoutLog() throws IOException {
+        List<Entry> backups = new ArrayList<>();
+        for (Item item : store.list()) {
+            if (BackupName.millisOf(item.name()) >= 0) {
+                backups.add(entry(item));
+            }
+        }
+        backups.sort(Comparator.comparing(Entry::name).reversed());
+        return backups;
+    }
+
+    /** Returns the records whose backups are missing. */
+    List<KnownSnapshot> listMissing() throws IOException {
+        Set<String> names = store.list().stream().map(Item::name).collect(Collectors.toCollection(TreeSet::new));
+        List<Entry> missing = new ArrayList<>();
+        for (String name : names) {
+            if (!names.contains(BackupName.withoutRecord(name))) {
+                missing.add(entry(new Item(BackupName.withoutRecord(name), 0, 0)));
+            }
+        }
+        return records(missing);
     }
 
     static List<KnownSnapshot> records(List<Entry> entries) {
-        return entries.stream().map(Entry::known).filter(Objects::nonNull).toList();
+        return entries.stream()
+                .filter(entry -> entry.known != null)
+                .map(Entry::latest)
+                .toList();
     }
 
-    private Entry entry(Item item) {
+    /** Returns the backups that the log of a history may continue, the latest first. */
+    static List<Entry> basesOf(List<Entry> backups, long history) {
+        return backups.stream()
+                .filter(backup -> backup.isBase() && BackupRetention.idOf(backup) == history)
+                .sorted(Comparator.comparingLong(Entry::index).reversed())
+                .toList();
+    }
+
+    /** Returns the segments of a history that end after an index, in the order of their ends. */
+    List<SegmentName> log(long history, long index) throws IOException {
+        return segments(SegmentName.prefix(history), SegmentName.before(history, index + 1));
+    }
+
+    List<SegmentName> wholeLog() throws IOException {
+        return segments(SegmentName.FOLDER, "");
+    }
+
+    private List<SegmentName> segments(String prefix, String after) throws IOException {
+        return store.listArchive(prefix, after).stream()
+                .map(SegmentName::parse)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Throws {@link SnapshotException} unless the segment is intact, and has what its name says. */
+    Segment read(SegmentName name) throws IOException {
+        try (InputStream in = store.get(name.text())) {
+            Segment segment = Segment.decode(Checksums.strip(in.readAllBytes()));
+            if (!name.text().startsWith(segment.name())) {
+                throw new SnapshotException("it has the content of " + segment.name(), null);
+            }
+            return segment;
+        } catch (MalformedProtoException e) {
+            throw new SnapshotException(FailureText.of(e), e);
+        }
+    }
+
+    private Entry entry(Item item) throws IOException {
         String record = BackupName.recordOf(item.name());
         try (InputStream in = store.get(record)) {
             KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(in.readNBytes(RECORD_BYTES_MAX)));
@@ -76,18 +202,31 @@ public final class BackupCatalog {
         } catch (NoSuchFileException e) {
             return new Entry(item, null, "");
         } catch (IOException | MalformedProtoException e) {
+            if (e instanceof IOException outage && store.isRemote()) {
+                throw outage;
+            }
             return new Entry(item, null, "cannot read its record " + store.locate(record) + ": " + FailureText.of(e));
         }
     }
 
-    /** Reads all keys of a backup, and writes its record. */
+    /** Opens a backup in a local store. */
+    SnapshotFile open(String name, boolean verified) {
+        return ((BackupStore.Local) store).open(name, verified);
+    }
+
+    /** Reads all keys of a local backup, and writes its record. */
     public KnownSnapshot addRecord(String name, BackupOrigin origin) throws IOException {
-        KnownSnapshot known;
-        try (SnapshotFile file = store.open(name, false)) {
-            known = new KnownSnapshot("", Kind.BACKUP, content(name, file), origin);
+        try (SnapshotFile file = open(name, false)) {
+            return addRecord(name, content(name, file), origin);
         }
+    }
+
+    KnownSnapshot addRecord(String name, BackupContent content, BackupOrigin origin) throws IOException {
+        KnownSnapshot known = new KnownSnapshot("", Kind.BACKUP, content, origin);
         String record = BackupName.recordOf(name);
-        store.delete(record); // of an earlier backup with this name, which was moved away
+        if (!store.isRemote()) {
+            store.delete(record); // of an earlier backup with this name, which was moved away
+        }
         store.put(List.of(record).iterator(), Checksums.append(known.encode())::writeTo);
         return known.at(store.locate(name), Kind.PROTECTED);
     }
@@ -113,10 +252,40 @@ public final class BackupCatalog {
 
     /** Throws {@link SnapshotException} unless a backup is intact, and is the file that its record describes. */
     void verify(Entry backup) throws IOException {
-        try (SnapshotFile file = store.open(backup.name(), true)) {
+        if (store.isRemote()) {
+            copy(backup, OutputStream.nullOutputStream(), bytes -> {});
+            return;
+        }
+        try (SnapshotFile file = open(backup.name(), true)) {
             if (backup.known != null && !describes(backup.known, backup.name(), file)) {
                 throw new SnapshotException("it is not the file that its record describes", null);
             }
+        }
+    }
+
+    /** Copies a backup with a record, and fails unless it ends with its own hash and with that of the record. */
+    void copy(Entry backup, OutputStream out, LongConsumer progress) throws IOException {
+        MessageDigest digest = VerifiedSnapshots.sha256();
+        byte[] buffer = new byte[COPY_BYTES + HASH_BYTES];
+        long copied = 0;
+        try (InputStream in = store.get(backup.name())) {
+            int held = in.readNBytes(buffer, 0, HASH_BYTES); // the last bytes so far, which may be the hash
+            for (int read = in.readNBytes(buffer, held, COPY_BYTES);
+                    read > 0;
+                    read = in.readNBytes(buffer, held, COPY_BYTES)) {
+                digest.update(buffer, 0, read);
+                out.write(buffer, 0, read);
+                System.arraycopy(buffer, read, buffer, 0, held);
+                copied += read;
+                progress.accept(copied);
+            }
+            Bytes hash = Bytes.wrap(buffer, 0, held);
+            if (!hash.equals(Bytes.wrap(digest.digest()))) {
+                throw new IOException("it is truncated or altered: its hash is wrong");
+            } else if (!hash.equals(backup.latest().content().checksum())) {
+                throw new IOException("it is not the file that its record describes");
+            }
+            hash.writeTo(out);
         }
     }
 

@@ -5,14 +5,17 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.node.Position;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 
@@ -33,12 +36,30 @@ public record BackupContent(
 
     /** Reads all keys of a backup. */
     static BackupContent of(SnapshotFile file, Bytes checksum) {
+        return of((bucket, each) -> scan(file, bucket, each), checksum);
+    }
+
+    /** Reads the rows from which a backup is written. Of the keys, it reads only the last. */
+    static BackupContent of(StorageReader store) {
+        return of(
+                (bucket, each) -> {
+                    boolean keys = bucket.equals(Buckets.KEY);
+                    try (Cursor rows = store.scan(bucket, Bytes.EMPTY, null, keys)) {
+                        for (boolean first = true; (first || !keys) && rows.next(); first = false) {
+                            each.accept(rows);
+                        }
+                    }
+                },
+                Bytes.EMPTY);
+    }
+
+    private static BackupContent of(BiConsumer<Bucket, Consumer<Cursor>> rows, Bytes checksum) {
         long[] revision = {1};
         long[] applied = {0, 0};
         boolean[] corrupt = {false};
         Consumer<Bytes> raise = key -> revision[0] = Math.max(revision[0], RevisionKeys.main(key));
-        scan(file, Buckets.KEY, row -> raise.accept(row.key()));
-        scan(file, Buckets.META, row -> {
+        rows.accept(Buckets.KEY, row -> raise.accept(row.key()));
+        rows.accept(Buckets.META, row -> {
             if (row.key().equals(Buckets.SCHEDULED_COMPACT_REVISION)) { // the compaction may have removed the last rows
                 raise.accept(row.value());
             } else if (row.key().equals(Buckets.TERM)) {
@@ -47,14 +68,29 @@ public record BackupContent(
                 applied[1] = Buckets.longValue(row.value());
             }
         });
-        scan(
-                file,
+        rows.accept(
                 Buckets.ALARM,
                 row -> corrupt[0] |= AlarmRecords.decode(row.key()).alarm() == AlarmType.CORRUPT);
-        Set<Long> ids = currentIds(file);
-        scan(file, Buckets.MEMBERS_REMOVED, row -> ids.add(MemberRecords.id(row.key())));
+        Set<Long> current = new HashSet<>();
+        rows.accept(Buckets.MEMBERS, row -> current.add(MemberRecords.id(row.key())));
+        Set<Long> ids = new HashSet<>(current);
+        rows.accept(Buckets.MEMBERS_REMOVED, row -> ids.add(MemberRecords.id(row.key())));
+        return new BackupContent(revision[0], new Position(applied[0], applied[1]), corrupt[0], ids, current, checksum);
+    }
+
+    BackupContent withChecksum(Bytes value) {
+        return new BackupContent(revision, position, corrupt, memberIds, currentIds, value);
+    }
+
+    /** Returns the facts of this backup with the log up to a segment, as far as the segment's name has them. */
+    BackupContent continuedTo(SegmentName last) {
         return new BackupContent(
-                revision[0], new Position(applied[0], applied[1]), corrupt[0], ids, currentIds(file), checksum);
+                Math.max(revision, last.revision()),
+                new Position(last.term(), last.last()),
+                corrupt,
+                memberIds,
+                currentIds,
+                checksum);
     }
 
     /** Returns the ids of the current members. Reads only a few pages. */

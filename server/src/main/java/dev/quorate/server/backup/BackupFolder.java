@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
+import dev.quorate.api.snapshot.ObjectStore.Content;
+import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -26,6 +29,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -38,10 +42,11 @@ import org.apiguardian.api.API;
  * .backup-2026-05-01T06-00-00Z.db.record              its record
  * backup-2026-05-01T12-00-00Z.db.RANDOM.8e9e05c.part  being written by the member 8e9e05c
  * .latest-cdf818194e3a8c32                            link to the last backup of a cluster, if there are several
+ * archive/….log                                       a segment of the log
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
-public final class BackupFolder implements BackupStore {
+public final class BackupFolder implements BackupStore.Local {
     /** Space that a backup leaves free above the reserve: the member may store its data on the same file system. */
     private static final long FREE_BYTES_MIN = 64 << 20;
 
@@ -78,8 +83,8 @@ public final class BackupFolder implements BackupStore {
     @Override
     public List<Item> list() throws IOException {
         List<Item> items = new ArrayList<>();
-        for (String name : names()) {
-            if (BackupName.millisOf(BackupName.withoutRecord(name)) < 0) {
+        for (String name : names(folder)) {
+            if (!BackupName.isPlain(BackupName.withoutRecord(name))) {
                 continue;
             }
             try {
@@ -97,7 +102,23 @@ public final class BackupFolder implements BackupStore {
         return items;
     }
 
-    private List<String> names() throws IOException {
+    @Override
+    public List<String> listArchive(String prefix, String after) throws IOException {
+        return names(folder.resolve(SegmentName.FOLDER)).stream()
+                .map(name -> SegmentName.FOLDER + name)
+                .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public Optional<String> findAny() throws IOException {
+        return names(folder).stream()
+                .filter(name -> !name.matches("\\..*|lost\\+found"))
+                .min(String::compareTo);
+    }
+
+    private static List<String> names(Path folder) throws IOException {
         if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
             return List.of();
         }
@@ -122,10 +143,14 @@ public final class BackupFolder implements BackupStore {
     @Override
     public String put(Iterator<String> names, Content content) throws IOException {
         prepare();
-        removeParts();
         String name = names.next();
+        boolean segment = name.startsWith(SegmentName.FOLDER);
+        removeParts(segment ? "\\.segment\\..*" : "\\.?backup-[-0-9T]+Z\\.db\\..*");
+        if (segment) {
+            DurableFiles.createPrivateDirectories(folder.resolve(SegmentName.FOLDER));
+        }
         String random = Long.toHexString(new SecureRandom().nextLong()); // a clone has the same member id
-        Path part = folder.resolve(name + "." + random + partSuffix);
+        Path part = folder.resolve((segment ? ".segment" : name) + "." + random + partSuffix);
         try {
             try (FileChannel file =
                     DurableFiles.openPrivate(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -148,9 +173,9 @@ public final class BackupFolder implements BackupStore {
     }
 
     /** Removes the files that this member has left behind when it was killed. */
-    private void removeParts() throws IOException {
-        for (String name : names()) {
-            if (name.endsWith(partSuffix) && name.matches("\\.?backup-[-0-9T]+Z\\.db\\..*")) {
+    private void removeParts(String pattern) throws IOException {
+        for (String name : names(folder)) {
+            if (name.endsWith(partSuffix) && name.matches(pattern)) {
                 delete(name);
             }
         }

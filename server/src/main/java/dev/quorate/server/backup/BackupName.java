@@ -8,6 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Iterator;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Names such as {@code backup-2026-05-01T06-00-00Z.db}. Scripts of users match and sort them. */
@@ -15,6 +16,8 @@ final class BackupName {
     private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
                     "'backup-'yyyy-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
+
+    private static final Pattern IN_BUCKET = Pattern.compile("-[0-9a-f]{16}\\.db\\.gz(\\.age)?$");
 
     /** Difference between the clocks of two members that does not count as a wrong clock. */
     private static final long SKEW_MILLIS_MAX = 60_000;
@@ -39,10 +42,17 @@ final class BackupName {
         return name.replaceFirst("^\\.(.*)\\.record$", "$1");
     }
 
+    /** Returns whether a name is that of a backup in a directory. */
+    static boolean isPlain(String name) {
+        return name.endsWith(".db") && millisOf(name) >= 0;
+    }
+
     /** Returns the time in the name of a backup; -1 for other names. */
     static long millisOf(String name) {
         try {
-            return LocalDateTime.parse(name, FORMAT).toInstant(ZoneOffset.UTC).toEpochMilli();
+            return LocalDateTime.parse(IN_BUCKET.matcher(name).replaceFirst(".db"), FORMAT)
+                    .toInstant(ZoneOffset.UTC)
+                    .toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException e) {
             return -1;
         }

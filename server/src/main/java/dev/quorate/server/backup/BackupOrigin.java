@@ -13,15 +13,21 @@ import org.apiguardian.api.API;
  *
  * @param millis time by the clock of the writer
  * @param scheduled false for a snapshot of {@code quoratectl recover}
+ * @param entryHash of the last applied entry, see {@link dev.quorate.server.archive.LogLink}; 0 if it is not known
  */
 @API(status = API.Status.INTERNAL)
-public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled) {
+public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled, long entryHash) {
+    public BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled) {
+        this(history, owner, millis, scheduled, 0);
+    }
+
     Bytes encode() {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, history.encode())
                 .varint(2, owner.tokenHash())
                 .varint(4, millis)
-                .bool(5, scheduled);
+                .bool(5, scheduled)
+                .varint(6, entryHash);
         owner.peerUrls().stream().sorted().forEach(url -> out.stringAlways(3, url));
         return out.toBytes();
     }
@@ -32,6 +38,7 @@ public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis
         Set<String> urls = new HashSet<>();
         long millis = 0;
         boolean scheduled = false;
+        long entryHash = 0;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> history = BackupHistory.decode(in.bytes());
@@ -39,9 +46,10 @@ public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis
                 case 3 -> urls.add(in.string());
                 case 4 -> millis = in.varint();
                 case 5 -> scheduled = in.bool();
+                case 6 -> entryHash = in.varint();
                 default -> in.skip();
             }
         }
-        return new BackupOrigin(history, new BackupOwner(tokenHash, urls), millis, scheduled);
+        return new BackupOrigin(history, new BackupOwner(tokenHash, urls), millis, scheduled, entryHash);
     }
 }

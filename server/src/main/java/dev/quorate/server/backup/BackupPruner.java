@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
+import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.BackupRetention.Plan;
-import dev.quorate.server.backup.BackupStore.Item;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,15 +51,53 @@ final class BackupPruner {
                 .findFirst()
                 .orElse(null);
         if (latest != null && !latest.name().equals(verified) && !plan.expired().isEmpty()) {
-            try {
-                catalog.verify(latest);
-            } catch (SnapshotException e) {
-                throw new IOException("no old backup is deleted, since " + names(List.of(latest)) + " is corrupt: "
-                        + FailureText.of(e) + ". Move it away");
+            requireIntact(latest);
+        }
+        List<Entry> remaining = listing.stream()
+                .filter(backup -> !plan.expired().contains(backup))
+                .toList();
+        List<SegmentName> segments = new ArrayList<>();
+        for (long history : plan.own().stream()
+                .map(BackupRetention::idOf)
+                .filter(id -> id != 0)
+                .distinct()
+                .toList()) {
+            segments.addAll(retention.expired(catalog.log(history, 0), remaining));
+        }
+        delete(segments, plan.expired(), retention.history().id());
+        return plan;
+    }
+
+    /** Deletes the oldest segments up to a full backup, which the latest state does not need. Returns false if none. */
+    boolean dropOldestLog(long history, List<Entry> listing) throws IOException {
+        List<Entry> bases = BackupCatalog.basesOf(listing, history);
+        List<SegmentName> log = catalog.log(history, 0);
+        Entry next = bases.stream()
+                .filter(base -> !log.isEmpty() && base.index() >= log.get(0).last())
+                .reduce((later, earlier) -> earlier)
+                .orElse(null);
+        if (next == null) {
+            return false;
+        }
+        requireIntact(bases.get(0));
+        for (SegmentName segment : log) {
+            if (segment.last() <= next.index()) {
+                catalog.store.delete(segment.text());
             }
         }
-        delete(plan.expired(), retention.history().id());
-        return plan;
+        LOG.atWarn()
+                .addKeyValue("path", catalog.store.locate(next.name()))
+                .log("deleted the archived log before a backup, since space is short; enlarge the volume");
+        return true;
+    }
+
+    private void requireIntact(Entry latest) throws IOException {
+        try {
+            catalog.verify(latest);
+        } catch (SnapshotException e) {
+            throw new IOException("no old backup is deleted, since " + names(List.of(latest)) + " is corrupt: "
+                    + FailureText.of(e) + ". Move it away");
+        }
     }
 
     /** Frees space between two backups. A failure becomes a problem only if it fails a backup. */
@@ -67,7 +107,9 @@ final class BackupPruner {
             return; // this log may be a copy, which only a leader can decide
         }
         try {
-            prune(retention, listing, "");
+            if (prune(retention, listing, "").expired().isEmpty()) {
+                dropOldestLog(own.id(), listing);
+            }
             failure = "";
         } catch (IOException e) {
             if (!failure.equals(FailureText.of(e))) {
@@ -78,8 +120,8 @@ final class BackupPruner {
     }
 
     private Entry withContent(Entry backup) {
-        if (backup.lacksRecord() && !unrecorded.containsKey(backup.item())) {
-            try (SnapshotFile file = catalog.store.open(backup.name(), false)) {
+        if (backup.lacksRecord() && !catalog.store.isRemote() && !unrecorded.containsKey(backup.item())) {
+            try (SnapshotFile file = catalog.open(backup.name(), false)) {
                 KnownSnapshot known = BackupContent.currentIds(file).contains(memberId)
                         ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
                         : null;
@@ -92,8 +134,15 @@ final class BackupPruner {
     }
 
     /** A location may be immutable on purpose, so a refusal does not fail the backup. */
-    private void delete(List<Entry> expired, long historyId) {
+    private void delete(List<SegmentName> segments, List<Entry> expired, long historyId) {
         IOException refusal = null;
+        try { // first, because only the record of a backup shows whose they are
+            for (SegmentName segment : segments) {
+                catalog.store.delete(segment.text());
+            }
+        } catch (IOException e) {
+            refusal = e;
+        }
         for (Entry backup : expired) {
             try {
                 catalog.delete(backup.name());

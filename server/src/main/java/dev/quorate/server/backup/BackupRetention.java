@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.node.Position;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +18,8 @@ import java.util.stream.Stream;
  *
  * <p>A backup is deleted only if it is this history's own, enough later backups exist, and one of those has all its
  * writes. Own are: the history's scheduled backups; an ancestor's up to the fork, if token and addresses match and the
- * ancestor has written nothing since; and files without a record that list this member as a current member.
+ * ancestor has written nothing since; and files without a record that list this member as a current member. An
+ * ancestor's backup stays if its archived log goes beyond the fork, since that may be the last copy of lost writes.
  *
  * @param count number of backups to keep
  * @param lost tests whether a file of a revision has writes that a recovery has lost
@@ -66,11 +69,21 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
         return new Plan(own, expired, kept);
     }
 
+    /** Returns the segments of one of the own histories that no remaining backup needs. */
+    List<SegmentName> expired(List<SegmentName> log, List<Entry> remaining) {
+        return log.stream()
+                .filter(segment -> segment.history() == history.id()
+                        || history.inherits(segment.history(), new Position(segment.term(), segment.last())))
+                .filter(segment -> remaining.stream()
+                        .noneMatch(backup -> idOf(backup) == segment.history() && backup.index() < segment.last()))
+                .toList();
+    }
+
     private boolean isOwn(Entry backup, List<Entry> all) {
         BackupOrigin origin = Objects.requireNonNull(backup.origin());
         return origin.scheduled()
                 && (isOfHistory(backup)
-                        || (history.inherits(idOf(backup), known(backup).position())
+                        || (history.inherits(idOf(backup), backup.latest().position())
                                 && origin.owner().matches(owner)
                                 && all.stream().noneMatch(other -> idOf(other) == idOf(backup) && isSince(other))));
     }
@@ -79,7 +92,7 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
     private boolean isSince(Entry backup) {
         BackupOrigin origin = Objects.requireNonNull(backup.origin());
         return origin.scheduled()
-                && (!history.follows(idOf(backup), known(backup).position()) || origin.millis() > history.millis());
+                && (!history.follows(idOf(backup), backup.latest().position()) || origin.millis() > history.millis());
     }
 
     /** Returns the recent backups of clusters that run beside this one with its token and addresses. */

@@ -23,7 +23,7 @@ public final class ExistingBackups {
         BackupCatalog catalog = new BackupCatalog(store);
         String reading = store.locate("");
         try {
-            for (Entry backup : catalog.list()) {
+            for (Entry backup : catalog.listWithoutLog()) {
                 reading = store.locate(backup.name());
                 if (belongs(catalog, backup, seeds)) {
                     return Optional.of("has the backup " + reading);
@@ -39,8 +39,10 @@ public final class ExistingBackups {
         BackupOrigin origin = backup.origin();
         if (origin != null) {
             return seeds.sharesAddress(origin.owner().peerUrls());
+        } else if (catalog.store.isRemote()) {
+            return true;
         }
-        try (SnapshotFile file = catalog.store.open(backup.name(), false)) {
+        try (SnapshotFile file = catalog.open(backup.name(), false)) {
             return seeds.sharesAddress(BackupContent.peerUrls(file));
         }
     }

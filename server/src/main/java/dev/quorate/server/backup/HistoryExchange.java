@@ -203,6 +203,13 @@ public final class HistoryExchange implements AutoCloseable {
                 && (last == null || candidate.id() == held.id() || candidate.follows(held.id(), last));
     }
 
+    /** Gives up the id, since another log has used it too. Returns the new one. */
+    long beginAnew(List<KnownSnapshot> visible, long nowMillis) {
+        adopt(draw(List.of(history()), BackupHistory.NONE.seeing(visible), id -> Position.START, nowMillis));
+        offer();
+        return history().id();
+    }
+
     /** Numbers the next backup. The peers learn the number first, so that a later leader knows it. */
     BackupHistory beginBackup() {
         BackupHistory next = history().withSerial(history().serial() + 1);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
+import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
-import dev.quorate.server.backup.BackupStore.Item;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,10 +28,12 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class InitialSnapshots {
     private static final Logger LOG = Logs.of(InitialSnapshots.class);
-    private static final String MOVE_AWAY = ". Move it away to restore an older backup, which loses the later writes";
+    private static final String MOVE_AWAY =
+            ". Move it away, with its record, to restore an older backup. That loses the later writes, unless the log is archived";
 
-    private final Path setting;
-    private final @Nullable Path backupFolder;
+    private final @Nullable Path setting; // null for a bucket
+    private final BackupStore location;
+    private final @Nullable BackupStore own;
     private final SnapshotFormat format;
     private final BackupOwner seeds;
     private final Map<Version, Optional<KnownSnapshot>> cache = new HashMap<>(); // empty for a file that is skipped
@@ -40,10 +41,29 @@ public final class InitialSnapshots {
 
     private record Version(Item file, Kind kind) {}
 
-    public InitialSnapshots(Path setting, @Nullable Path backupFolder, SnapshotFormat format, BackupOwner seeds) {
-        this.setting = setting.toAbsolutePath().normalize();
-        this.backupFolder =
-                backupFolder == null ? null : backupFolder.toAbsolutePath().normalize();
+    /** Reads a file or a directory. The member's own location, if it has one, may have later backups. */
+    public InitialSnapshots(Path setting, @Nullable BackupStore own, SnapshotFormat format, BackupOwner seeds) {
+        this(
+                setting.toAbsolutePath().normalize(),
+                new BackupFolder(setting.toAbsolutePath().normalize(), format),
+                own,
+                format,
+                seeds);
+    }
+
+    InitialSnapshots(BackupStore bucket, @Nullable BackupStore own, SnapshotFormat format, BackupOwner seeds) {
+        this(null, bucket, own, format, seeds);
+    }
+
+    private InitialSnapshots(
+            @Nullable Path setting,
+            BackupStore location,
+            @Nullable BackupStore own,
+            SnapshotFormat format,
+            BackupOwner seeds) {
+        this.setting = setting;
+        this.location = location;
+        this.own = own;
         this.format = format;
         this.seeds = seeds;
     }
@@ -62,18 +82,18 @@ public final class InitialSnapshots {
     public List<KnownSnapshot> find() {
         List<KnownSnapshot> found = new ArrayList<>();
         try {
-            if (Files.notExists(setting)) {
+            if (setting != null && Files.notExists(setting)) {
                 found.add(KnownSnapshot.withoutContent(setting.toString(), Kind.MISSING));
-            } else if (Files.isDirectory(setting)) {
-                addBackups(setting, Kind.BACKUP, found);
+            } else if (setting == null || Files.isDirectory(setting)) {
+                addBackups(location, Kind.BACKUP, found);
                 if (found.isEmpty()) {
                     addAnyFile(found);
                 }
             } else {
-                found.add(readNamed());
+                found.add(readNamed(setting));
             }
-            if (backupFolder != null && !backupFolder.equals(setting)) {
-                addBackups(backupFolder, Kind.PROTECTED, found);
+            if (own != null && !own.locate("").equals(location.locate(""))) {
+                addBackups(own, Kind.PROTECTED, found);
             }
             return found;
         } catch (IOException e) {
@@ -81,7 +101,37 @@ public final class InitialSnapshots {
         }
     }
 
-    private KnownSnapshot readNamed() throws IOException {
+    /** Returns how to restore a result of {@link #find}; null if it is a local file without a log. */
+    public @Nullable RestorePoint pointOf(KnownSnapshot chosen) {
+        BackupCatalog catalog = new BackupCatalog(location);
+        try {
+            for (Entry backup : chosen.kind() == Kind.BACKUP ? catalog.listWithoutLog() : List.<Entry>of()) {
+                if (backup.isClean()
+                        && backup.latest().path().equals(chosen.path())
+                        && backup.latest()
+                                .content()
+                                .checksum()
+                                .equals(chosen.content().checksum())
+                        && (location.isRemote()
+                                || backup.index() < chosen.position().index())) {
+                    return pointOf(catalog, backup, chosen);
+                }
+            }
+            return null;
+        } catch (IOException e) {
+            throw new SnapshotException("cannot read the initial-snapshot: " + FailureText.of(e), e);
+        }
+    }
+
+    private static RestorePoint pointOf(BackupCatalog catalog, Entry backup, KnownSnapshot state) throws IOException {
+        return RestorePoint.atIndex(
+                catalog,
+                backup,
+                catalog.log(state.historyId(), backup.index()),
+                state.position().index());
+    }
+
+    private KnownSnapshot readNamed(Path setting) throws IOException {
         Item item = new Item(
                 "", Files.size(setting), Files.getLastModifiedTime(setting).toMillis());
         Version version = new Version(item, Kind.NAMED);
@@ -96,8 +146,8 @@ public final class InitialSnapshots {
         return cache.getOrDefault(version, Optional.empty()).orElseThrow();
     }
 
-    private void addBackups(Path folder, Kind kind, List<KnownSnapshot> found) throws IOException {
-        BackupCatalog catalog = new BackupCatalog(new BackupFolder(folder, format));
+    private void addBackups(BackupStore store, Kind kind, List<KnownSnapshot> found) throws IOException {
+        BackupCatalog catalog = new BackupCatalog(store);
         List<Entry> backups = catalog.list();
         boolean latest = true;
         for (Entry backup : backups) {
@@ -112,8 +162,17 @@ public final class InitialSnapshots {
                 }
             }
         }
+        // In a directory, the remedy for a damaged backup has always been to move it away without its record.
+        for (KnownSnapshot missing : store.isRemote() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
+            BackupOrigin origin = missing.origin();
+            if (origin != null
+                    && seeds.sharesAddress(origin.owner().peerUrls())
+                    && found.stream().noneMatch(known -> known.supersedes(missing))) {
+                found.add(missing.at(missing.path(), Kind.PROTECTED));
+            }
+        }
         for (Entry backup : backups) {
-            KnownSnapshot known = backup.known();
+            KnownSnapshot known = backup.known() == null ? null : backup.latest();
             if (known != null
                     && found.contains(known) // and so is of the kind BACKUP
                     && found.stream().noneMatch(other -> other.supersedes(known) && !known.supersedes(other))) {
@@ -133,22 +192,25 @@ public final class InitialSnapshots {
 
     /** The operator may have meant a file that is no backup of these seeds, so the cluster must not start empty. */
     private void addAnyFile(List<KnownSnapshot> found) throws IOException {
-        try (Stream<Path> files = Files.list(setting)) {
-            files.filter(file -> !String.valueOf(file.getFileName()).matches("\\..*|lost\\+found"))
-                    .map(Path::toString)
-                    .sorted()
-                    .limit(1)
-                    .forEach(name -> found.add(KnownSnapshot.withoutContent(name, Kind.PROTECTED)));
-        }
+        location.findAny()
+                .ifPresent(name -> found.add(KnownSnapshot.withoutContent(location.locate(name), Kind.PROTECTED)));
     }
 
     /** Returns a backup of these seeds. A file without a record that cannot be read has only its name for an order. */
     private Optional<KnownSnapshot> read(BackupCatalog catalog, Entry backup, Kind kind, boolean latestName)
             throws IOException {
         String path = catalog.store.locate(backup.name());
-        KnownSnapshot record = backup.known();
-        if (record != null) {
-            return Optional.of(record.at(path, kind)).filter(any -> ExistingBackups.belongs(catalog, backup, seeds));
+        if (backup.known() != null) {
+            return Optional.of(backup.latest().at(path, kind))
+                    .filter(any -> ExistingBackups.belongs(catalog, backup, seeds));
+        } else if (catalog.store.isRemote()) {
+            if (backup.lacksRecord()) {
+                return Optional.empty();
+            }
+            throw new SnapshotException(
+                    "no cluster is bootstrapped, since " + path + " may be the latest backup, but this seed "
+                            + backup.error() + MOVE_AWAY,
+                    null);
         }
         boolean required = latestName || !backup.lacksRecord();
         Version version = new Version(backup.item(), kind);
@@ -182,21 +244,30 @@ public final class InitialSnapshots {
 
     private KnownSnapshot readRows(BackupCatalog catalog, Entry backup, Kind kind) throws IOException {
         logVerification(catalog.store.locate(backup.name()));
-        try (SnapshotFile file = catalog.store.open(backup.name(), true)) {
+        try (SnapshotFile file = catalog.open(backup.name(), true)) {
             return catalog.read(backup.name(), file, kind);
         }
     }
 
     private void verify(BackupCatalog catalog, Entry backup, String path) throws IOException {
+        if (verified.contains(backup)) {
+            return;
+        }
+        logVerification(path);
         try {
-            if (!verified.contains(backup)) {
-                logVerification(path);
-                catalog.verify(backup);
-                verified.add(backup);
-            }
+            catalog.verify(backup);
         } catch (RuntimeException e) {
             throw notIntact(path, e, MOVE_AWAY);
+        } catch (IOException e) { // an outage, a wrong key and damage all end a download
+            throw new SnapshotException(
+                    "no cluster is bootstrapped, since " + path + " cannot be read: " + FailureText.of(e)
+                            + ". Only if it is damaged: " + MOVE_AWAY.substring(2),
+                    e);
         }
+        if (backup.tip() != null) {
+            pointOf(catalog, backup, backup.latest()).verifyLog();
+        }
+        verified.add(backup);
     }
 
     private static void logVerification(String path) {

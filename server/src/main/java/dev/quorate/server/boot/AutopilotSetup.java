@@ -15,10 +15,10 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.Autopilot;
 import dev.quorate.server.autopilot.InstanceFolder;
-import dev.quorate.server.backup.BackupFolder;
+import dev.quorate.server.backup.BackupLocations;
 import dev.quorate.server.backup.BackupOwner;
+import dev.quorate.server.backup.BackupStore;
 import dev.quorate.server.backup.ExistingBackups;
-import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.MemberCheck;
@@ -75,6 +75,7 @@ final class AutopilotSetup {
      */
     @Nullable
     Autopilot findCluster(
+            BackupLocations locations,
             RemoteMembers remote,
             Threads threads,
             StartWaits waits,
@@ -101,7 +102,7 @@ final class AutopilotSetup {
                     new SecureRandom()::nextLong,
                     actions,
                     problems);
-            try (Autopilot autopilot = new Autopilot(config, ports, snapshotFiles(), waits::setAwaited)) {
+            try (Autopilot autopilot = new Autopilot(config, ports, snapshotFiles(locations), waits::setAwaited)) {
                 waits.setAwaited("the seeds "
                         + String.join(", ", config.seeds().members().keySet()));
                 lifecycle.reportFailureTo(autopilot::onFailure);
@@ -184,20 +185,18 @@ final class AutopilotSetup {
         }
     }
 
-    private Autopilot.SnapshotFiles snapshotFiles() {
+    private Autopilot.SnapshotFiles snapshotFiles(BackupLocations locations) {
         SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
         BackupOwner owner = BackupOwner.ofSeeds(config);
-        Path backups = config.maintenance().backup().folder().orElse(null);
-        Path initial = config.cluster().autopilot().initialSnapshot().orElse(null);
-        if (format == null && initial != null) {
+        if (format == null && config.cluster().autopilot().restores()) {
             throw new BootException(
                     "initial-snapshot needs a snapshot format on the class path: add quorate-storage-bbolt");
         }
+        BackupStore backups = format == null ? null : locations.backups(format, 0, () -> 0);
         return new Autopilot.SnapshotFiles(
                 format,
-                () -> format == null || backups == null
-                        ? Optional.empty()
-                        : ExistingBackups.describe(new BackupFolder(backups, format), owner),
-                format == null || initial == null ? null : new InitialSnapshots(initial, backups, format, owner)::find);
+                () -> backups == null ? Optional.empty() : ExistingBackups.describe(backups, owner),
+                format == null ? null : locations.initialSnapshots(format),
+                locations.hasBucket());
     }
 }

@@ -7,10 +7,15 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.apply.Applier;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.LogSource;
 import dev.quorate.server.backup.BackedUpCluster;
-import dev.quorate.server.backup.BackupFolder;
+import dev.quorate.server.backup.BackupLocations;
 import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.BackupSchedule;
 import dev.quorate.server.backup.HistoryExchange;
@@ -31,7 +36,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the scheduled backups with the member that they read. */
-final class MemberBackups implements BackedUpCluster, AutoCloseable {
+final class MemberBackups implements BackedUpCluster, LogSource, AutoCloseable {
     private final ClusterBootstrap.Identity identity;
     private final MemberConfig config;
     private final Environment environment;
@@ -40,6 +45,7 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
     private final @Nullable BackupSchedule schedule;
     private volatile @Nullable RaftNode node;
     private volatile @Nullable Member member;
+    private volatile @Nullable RaftLog log;
     private volatile LongPredicate skipped = revision -> false;
 
     /**
@@ -50,7 +56,12 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
      * @throws BootException if there is no snapshot format
      */
     MemberBackups(
-            StoredMember stored, LongSupplier reserveBytes, PeerCalls calls, Environment environment, Executor worker) {
+            StoredMember stored,
+            BackupLocations locations,
+            LongSupplier reserveBytes,
+            PeerCalls calls,
+            Environment environment,
+            Executor worker) {
         this.identity = stored.identity();
         this.config = stored.config();
         this.environment = environment;
@@ -59,7 +70,7 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
         exchange = new HistoryExchange(history, this, calls, worker, () -> new SecureRandom().nextLong());
         Path folder = config.maintenance().backup().folder().orElse(null);
         SnapshotFormat format = environment.snapshots();
-        if (folder == null) {
+        if (!config.maintenance().backup().isEnabled()) {
             schedule = null;
             return;
         } else if (format == null) {
@@ -67,6 +78,7 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
         }
         long reserve = reserveBytes.getAsLong();
         LongSupplier shared = () -> reserve > 0
+                        && folder != null
                         && DurableFiles.isSameFileSystem(
                                 folder, config.storage().dataDir())
                 ? reserve
@@ -74,8 +86,9 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
         schedule = new BackupSchedule(
                 config.maintenance().backup(),
                 this,
-                new BackupFolder(folder, format, memberId(), shared),
+                Objects.requireNonNull(locations.backups(format, memberId(), shared)),
                 exchange,
+                this,
                 new BackupSchedule.Platform(
                         environment.clock(),
                         environment.metrics(),
@@ -99,6 +112,23 @@ final class MemberBackups implements BackedUpCluster, AutoCloseable {
         if (forced) {
             history.forkAt(end);
         }
+    }
+
+    /** Called when the log is open. */
+    RaftLog readFrom(RaftLog opened) {
+        log = opened;
+        return opened;
+    }
+
+    @Override
+    public LogReader reader() {
+        return Objects.requireNonNull(log).reader().orElseThrow();
+    }
+
+    @Override
+    public LogMark mark() {
+        Applier.Applied last = member().applied();
+        return new LogMark(last.index(), last.revision(), environment.clock().wallMillis());
     }
 
     /** Starts the schedule. */

@@ -38,9 +38,10 @@ public final class ConfigRules {
         checkInterval("corrupt-check-time", config.maintenance().corruption().interval());
         checkInterval(
                 "compact-hash-check-time", config.maintenance().corruption().compactionInterval());
-        if (config.maintenance().backup().folder().isPresent()) {
+        if (config.maintenance().backup().isEnabled()) {
             checkBackups(config.maintenance().backup());
         }
+        checkLocations(config);
         if (config.storage().engine().equals("memory")) {
             checkMemory(config.cluster());
         }
@@ -48,7 +49,7 @@ public final class ConfigRules {
             checkAutopilot(config);
         }
         refuseIf(
-                config.cluster().autopilot().initialSnapshot().isPresent()
+                config.cluster().autopilot().restores()
                         && (!config.cluster().autopilot().enabled()
                                 || config.storage().engine().equals("memory")),
                 "--initial-snapshot needs --autopilot and a data dir; otherwise use \"quoratectl snapshot restore\"");
@@ -173,6 +174,48 @@ public final class ConfigRules {
             throw new InvalidSettingException(
                     "--backup-interval must be >0 (set to " + DurationText.format(backup.interval()) + ")");
         }
+    }
+
+    private static void checkLocations(MemberConfig config) {
+        BackupConfig backup = config.maintenance().backup();
+        AutopilotConfig autopilot = config.cluster().autopilot();
+        refuseIf(
+                backup.folder().isPresent() && backup.url().isPresent(),
+                "a member has one backup location: choose --backup-dir or --backup-url");
+        refuseIf(
+                backup.folder()
+                        .filter(path -> path.toString().matches("(?is)s3:.*"))
+                        .isPresent(),
+                "--backup-dir needs a directory: use --backup-url for a bucket");
+        refuseIf(
+                autopilot.initialSnapshot().isPresent()
+                        && autopilot.initialUrl().isPresent(),
+                "--initial-snapshot is either a path or a URL");
+        backup.url().ifPresent(url -> checkBucket("--backup-url", url));
+        autopilot.initialUrl().ifPresent(url -> checkBucket("--initial-snapshot", url));
+        refuseIf(
+                backup.keyFile().isPresent()
+                        && backup.url().isEmpty()
+                        && autopilot.initialUrl().isEmpty(),
+                "--backup-key-file needs --backup-url: backups in a directory are not encrypted");
+        if (!backup.logInterval().isZero()) {
+            refuseIf(
+                    backup.logInterval().compareTo(Duration.ofSeconds(1)) < 0,
+                    "--backup-log-interval must be 0 or at least 1s (set to "
+                            + DurationText.format(backup.logInterval()) + ")");
+            refuseIf(!backup.isEnabled(), "--backup-log-interval needs --backup-url or --backup-dir");
+            refuseIf(
+                    config.storage().engine().equals("memory"),
+                    "--backup-log-interval needs a WAL, which --storage=memory does not have");
+        }
+    }
+
+    /** Refuses the URL of a single object. As a prefix it would look empty, so the cluster would start without data. */
+    public static void checkBucket(String setting, String url) {
+        refuseIf(
+                url.matches("(?is)[^?/]*//[^?/]*/[^?]*\\.(db|snap|snapshot|gz|zip|age)(\\?.*)?"),
+                setting
+                        + " names a file, but needs the prefix that has the backups. To restore a single file, download it and name its path");
     }
 
     /** A member that has lost its vote and its log must not restart with the same id. */

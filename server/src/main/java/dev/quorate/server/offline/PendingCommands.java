@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.api.platform.FaultHandler;
-import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.AuthCommand;
@@ -12,8 +9,6 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.runtime.Threads;
 import java.util.List;
 
@@ -28,23 +23,9 @@ final class PendingCommands {
      */
     static void apply(StorageEngine engine, List<Entry> entries, Clock clock) {
         entries.forEach(PendingCommands::requireApplicable);
-        FaultHandler faults = cause -> {
-            throw new IllegalStateException("failed to apply the log", cause);
-        };
         MemberConfig unlimited = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
-        try (Threads threads = new Threads(faults)) {
-            Environment environment = new Environment(
-                    clock,
-                    Metrics.NONE,
-                    threads.timer(),
-                    threads.pools(),
-                    null,
-                    null,
-                    null,
-                    faults,
-                    MemoryBudget.ofJvm(),
-                    ProblemList.unused());
-            LogReplay.apply(engine, entries, unlimited, environment);
+        try (Threads threads = new Threads(LogReplay.FAULTS)) {
+            LogReplay.apply(engine, entries, unlimited, LogReplay.environment(clock, threads.timer()));
         }
     }
 

@@ -30,6 +30,12 @@ class BackupFolderTest extends BackupStoreContract {
     }
 
     @Test
+    void refusesADamagedBackup() throws IOException {
+        assertThatThrownBy(() -> put(store(1), ROWS + "evil")).hasMessageContaining("damaged");
+        assertThat(store(1).list()).isEmpty();
+    }
+
+    @Test
     void leavesTheDiskReserveFreeAlsoIfTheStoreGrowsMeanwhile() throws IOException {
         BackupStore store = store(1);
         store.prepare();

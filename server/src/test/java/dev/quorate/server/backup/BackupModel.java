@@ -283,7 +283,7 @@ final class BackupModel {
         try {
             for (ModelVolume volume : volumes) {
                 Path setting = named == null ? volume.folder : named;
-                files.addAll(new InitialSnapshots(setting, volume.folder, new TextSnapshots(), seeds).find());
+                files.addAll(new InitialSnapshots(setting, volume, new TextSnapshots(), seeds).find());
             }
         } catch (SnapshotException e) {
             rules.checkRefusal(e);

@@ -258,7 +258,7 @@ final class BackupRules {
         require(ExistingBackups.describe(volume, seeds).isPresent(), UNREADABLE, "without initial-snapshot");
         try {
             Path empty = Files.createDirectory(world.work.resolve("empty"));
-            require(false, UNREADABLE, new InitialSnapshots(empty, volume.folder, new TextSnapshots(), seeds).find());
+            require(false, UNREADABLE, new InitialSnapshots(empty, volume, new TextSnapshots(), seeds).find());
         } catch (SnapshotException e) {
             world.events.add("unreadable");
         }

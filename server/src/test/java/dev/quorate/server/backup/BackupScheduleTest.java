@@ -153,6 +153,7 @@ class BackupScheduleTest {
                 new Cluster(),
                 new BackupFolder(work.resolve("backups"), new TextSnapshots(), 1, () -> 0),
                 new HistoryExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9),
+                null,
                 new BackupSchedule.Platform(clock, metrics, Runnable::run, TimeUnit.SECONDS.toNanos(1)));
     }
 

@@ -4,17 +4,16 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.api.snapshot.SnapshotFile;
-import dev.quorate.server.backup.BackupStore.Item;
+import dev.quorate.api.snapshot.ObjectStore.Item;
+import dev.quorate.server.archive.SegmentName;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What each {@link BackupStore} does. The backups have the format {@link TextSnapshots}. */
 abstract class BackupStoreContract {
-    static final String FIRST = BackupName.of(0);
     static final String ROWS = TextSnapshots.rows(List.of(1L), List.of(), 5, false, false);
 
     /** Returns a member's view of the location of this test, which does not exist at first. */
@@ -30,40 +29,62 @@ abstract class BackupStoreContract {
     @Test
     void listsReadsAndDeletesWhatWasPut() throws IOException {
         assertThat(store(1).list()).isEmpty();
-        String record = BackupName.recordOf(put(store(1), ROWS + "good"));
-        store(1).put(List.of(record).iterator(), out -> out.write(7));
-
-        assertThat(store(2).list()).extracting(Item::name).containsExactlyInAnyOrder(FIRST, record);
-        try (InputStream in = store(2).get(FIRST);
-                SnapshotFile file = store(2).open(FIRST, true)) {
-            assertThat(in).hasContent(ROWS + "good");
-            assertThat(BackupContent.currentIds(file)).containsExactly(1L);
-        }
-        store(2).delete(FIRST);
-        store(2).delete(FIRST);
+        assertThat(store(1).findAny()).isEmpty();
+        String name = put(store(1), ROWS + "good");
+        String record = BackupName.recordOf(name);
+        assertThat(store(1).put(List.of(record).iterator(), out -> out.write(7)))
+                .isEqualTo(record);
+        assertThat(BackupName.millisOf(name)).isZero();
+        assertThat(store(2).list()).extracting(Item::name).containsExactlyInAnyOrder(name, record);
+        assertThat(store(2).get(name)).hasContent(ROWS + "good");
+        assertThat(store(2).findAny()).isPresent();
+        store(2).delete(name);
+        store(2).delete(name);
         assertThat(store(1).list()).extracting(Item::name).containsExactly(record);
-        assertThatThrownBy(() -> store(1).get(FIRST)).isInstanceOf(NoSuchFileException.class);
+        assertThatThrownBy(() -> store(1).get(name)).isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
     void neverOverwritesAnObjectThatAppearsDuringAPut() throws IOException {
+        List<String> first = new ArrayList<>();
         String second = store(1).put(BackupName.from(0), out -> {
             out.write(TextSnapshots.bytes(ROWS + "second good"));
             assertThat(store(2).list()).isEmpty();
-            put(store(2), ROWS + "first good");
+            first.add(put(store(2), ROWS + "first good"));
         });
-        assertThat(second).isEqualTo(BackupName.of(1000));
-        assertThat(store(1).get(FIRST)).hasContent(ROWS + "first good");
+        assertThat(store(1).get(first.get(0))).hasContent(ROWS + "first good");
+        assertThat(store(1).get(second)).hasContent(ROWS + "second good");
     }
 
     @Test
-    void leavesNothingOfAFailedOrDamagedPut() throws IOException {
+    void listsTheArchiveFromAnyEntryOnAndApartFromTheBackups() throws IOException {
+        List<String> names = new ArrayList<>();
+        String backup = store(1).put(BackupName.from(0), out -> {
+            for (long last : List.of(9L, 10L, 11L)) { // one member writes both at the same time
+                String name = SegmentName.before(7, last) + "-1-1-1-1.log";
+                names.add(store(1).put(List.of(name).iterator(), segment -> segment.write(7)));
+            }
+            store(1).put(List.of(SegmentName.before(8, 12) + "-1-1-1-1.log").iterator(), segment -> segment.write(8));
+            out.write(TextSnapshots.bytes(ROWS + "good"));
+        });
+        assertThat(store(2).listArchive(SegmentName.prefix(7), SegmentName.before(7, 10)))
+                .isEqualTo(names.subList(1, 3));
+        assertThat(store(2).listArchive(SegmentName.FOLDER, ""))
+                .hasSize(4)
+                .allMatch(name -> SegmentName.parse(name) != null);
+        assertThat(store(2).get(names.get(0))).hasBinaryContent(new byte[] {7});
+        assertThat(store(2).list()).extracting(Item::name).containsExactly(backup);
+        store(2).delete(backup);
+        assertThat(store(2).findAny()).isPresent();
+    }
+
+    @Test
+    void leavesNothingOfAFailedPut() throws IOException {
         assertThatThrownBy(() -> store(1).put(BackupName.from(0), out -> {
                     out.write(1);
                     throw new IOException("cancelled");
                 }))
                 .hasMessage("cancelled");
-        assertThatThrownBy(() -> put(store(1), ROWS + "evil")).hasMessageContaining("damaged");
         assertThat(store(1).list()).isEmpty();
     }
 
@@ -72,5 +93,6 @@ abstract class BackupStoreContract {
         put(store(1), ROWS + "good");
         disconnect();
         assertThatThrownBy(store(1)::list).isInstanceOf(IOException.class);
+        assertThatThrownBy(store(1)::findAny).isInstanceOf(IOException.class);
     }
 }

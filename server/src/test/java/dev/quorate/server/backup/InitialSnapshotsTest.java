@@ -196,7 +196,9 @@ class InitialSnapshotsTest {
     @Test
     void givesANamedCopyTheRecordOfItsOriginal() throws IOException {
         Path copy = Files.copy(recorded(1, 10), folder.resolve("copy.db"));
-        List<KnownSnapshot> files = new InitialSnapshots(copy, folder, new TextSnapshots(), SEEDS).find();
+        List<KnownSnapshot> files = new InitialSnapshots(
+                        copy, new BackupFolder(folder, new TextSnapshots()), new TextSnapshots(), SEEDS)
+                .find();
         assertThat(BackupChoice.among(files, SEEDS).snapshot())
                 .returns(copy.toString(), KnownSnapshot::path)
                 .returns(7L, KnownSnapshot::historyId);
@@ -205,7 +207,8 @@ class InitialSnapshotsTest {
     @Test
     void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
         Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
-        InitialSnapshots snapshots = new InitialSnapshots(named, folder, new TextSnapshots(), SEEDS);
+        InitialSnapshots snapshots =
+                new InitialSnapshots(named, new BackupFolder(folder, new TextSnapshots()), new TextSnapshots(), SEEDS);
         backup(2, 5);
         assertThat(snapshots.find()).containsExactly(known(named, Kind.NAMED, 5, OWN));
 

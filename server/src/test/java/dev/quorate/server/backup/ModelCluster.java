@@ -126,6 +126,7 @@ final class ModelCluster {
                     this,
                     volume(),
                     new HistoryExchange(history, this, this, Runnable::run, world.random::nextLong),
+                    null,
                     new BackupSchedule.Platform(this, Metrics.NONE, Runnable::run, 0));
             down = false;
         }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
+import dev.quorate.api.snapshot.ObjectStore.Content;
+import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,9 +13,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A real backup directory of the {@link BackupModel}, on a volume that fills up or refuses deletions. */
-final class ModelVolume implements BackupStore {
+final class ModelVolume implements BackupStore.Local {
     final Path folder;
     final Map<String, Written> files = new HashMap<>(); // that must exist, by name
     int capacity = Integer.MAX_VALUE; // backups that fit above the reserve
@@ -63,6 +66,16 @@ final class ModelVolume implements BackupStore {
     @Override
     public List<Item> list() throws IOException {
         return real.list();
+    }
+
+    @Override
+    public List<String> listArchive(String prefix, String after) throws IOException {
+        return real.listArchive(prefix, after);
+    }
+
+    @Override
+    public Optional<String> findAny() throws IOException {
+        return real.findAny();
     }
 
     @Override

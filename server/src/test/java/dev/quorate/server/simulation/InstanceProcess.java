@@ -115,9 +115,8 @@ final class InstanceProcess extends SimulatedProcess {
         Autopilot.SnapshotFiles files = new Autopilot.SnapshotFiles(
                 FORMAT,
                 () -> pod.backups.isEmpty() ? Optional.empty() : Optional.of("has a backup"),
-                pod.restores
-                        ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config))::find
-                        : null);
+                pod.restores ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config)) : null,
+                false);
         Autopilot.Ports ports = new Autopilot.Ports(
                 new Store(),
                 new Network(),

@@ -3,10 +3,12 @@ package dev.quorate.server.config.text;
 
 import dev.quorate.api.discovery.DiscoverySettings;
 import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,7 +64,7 @@ final class ClusterFlags {
     }
 
     private static AutopilotConfig autopilot(Declarations in, AutopilotConfig now) {
-        return now.withEnabled(in.flag(
+        AutopilotConfig next = now.withEnabled(in.flag(
                                 "autopilot",
                                 "Automatically bootstrap the cluster, replace wiped members and reclaim space. The members listed in `--initial-cluster` are voters; other instances join as learners.")
                         .own()
@@ -71,12 +73,19 @@ final class ClusterFlags {
                                 "autopilot-remove-after",
                                 "How long a learner may be unreachable before the autopilot removes it.")
                         .own()
-                        .duration(now.removeAfter()))
-                .withInitialSnapshot(in.flag(
-                                "initial-snapshot",
-                                "Snapshot file, or directory of backups, from which the autopilot bootstraps the cluster. Ignored unless all seeds are empty.")
-                        .own()
-                        .path(now.initialSnapshot()));
+                        .duration(now.removeAfter()));
+        Setting initial = in.flag(
+                        "initial-snapshot",
+                        "Snapshot file, directory of backups or URL of a bucket, from which the autopilot bootstraps the cluster. Ignored unless all seeds are empty.")
+                .own();
+        String text = initial.text(now.initialUrl()
+                .orElse(now.initialSnapshot().map(Path::toString).orElse("")));
+        if (!initial.isGiven()) {
+            return next;
+        }
+        boolean bucket = BackupConfig.isUrl(text);
+        return next.withInitialUrl(bucket ? Optional.of(text) : Optional.empty())
+                .withInitialSnapshot(bucket ? Optional.empty() : initial.path(now.initialSnapshot()));
     }
 
     private static DiscoverySettings discovery(Declarations in, DiscoverySettings now) {

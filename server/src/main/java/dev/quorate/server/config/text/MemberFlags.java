@@ -341,7 +341,23 @@ public final class MemberFlags {
                         .duration(now.interval()))
                 .withRetention(in.flag("backup-retention", "Number of scheduled backups to keep.")
                         .own()
-                        .unsigned(now.retention()));
+                        .unsigned(now.retention()))
+                .withUrl(Optional.of(in.flag(
+                                        "backup-url",
+                                        "Enable scheduled backups, which the leader writes to this bucket, as `s3://BUCKET/PREFIX`.")
+                                .own()
+                                .text(now.url().orElse("")))
+                        .filter(url -> !url.isEmpty()))
+                .withKeyFile(in.flag(
+                                "backup-key-file",
+                                "File with the age keys for the backups in a bucket. The first key encrypts, and all keys decrypt.")
+                        .own()
+                        .path(now.keyFile()))
+                .withLogInterval(in.flag(
+                                "backup-log-interval",
+                                "Interval at which the leader archives its log beside the backups. 0 disables the archive.")
+                        .own()
+                        .duration(now.logInterval()));
         if (in.get("backup-interval").isGiven() || in.get("backup-retention").isGiven()) {
             ConfigRules.checkBackups(backup);
         }

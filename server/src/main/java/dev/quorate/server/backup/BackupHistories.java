@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.SegmentName;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states that a location can restore, for a tool that knows no cluster. It reads only names and records. The
+ * methods that choose a state throw {@link SnapshotException} unless exactly one history has it. Immutable.
+ */
+@API(status = API.Status.INTERNAL)
+public final class BackupHistories {
+    private final BackupCatalog catalog;
+    private final List<Entry> entries;
+    private final List<KnownSnapshot> missing;
+    private final Map<Long, List<SegmentName>> logs;
+    private final List<Span> spans = new ArrayList<>();
+
+    /** Consecutive states of one history. Each revision and each time from the first to the last can be restored. */
+    public record Span(long history, LogMark first, LogMark last, int backups, int segments) {}
+
+    /** Reads a location. Blocks. */
+    public BackupHistories(BackupStore store) throws IOException {
+        catalog = new BackupCatalog(store);
+        entries = catalog.list();
+        missing = catalog.listMissing();
+        logs = catalog.wholeLog().stream().collect(Collectors.groupingBy(SegmentName::history));
+        for (Entry backup : entries.stream()
+                .filter(Entry::isClean)
+                .sorted(Comparator.comparingLong(BackupRetention::idOf).thenComparingLong(Entry::index))
+                .toList()) {
+            add(backup);
+        }
+        spans.sort(Comparator.comparingLong(span -> span.first.millis()));
+    }
+
+    private void add(Entry backup) {
+        long history = BackupRetention.idOf(backup);
+        Span open = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+        if (open != null && open.history == history && open.last.index() >= backup.index()) {
+            boolean later = open.last.index() == backup.index()
+                    && open.last.millis() < backup.mark().millis();
+            LogMark last = later || open.last.revision() < backup.mark().revision() ? backup.mark() : open.last;
+            spans.set(spans.size() - 1, new Span(history, open.first, last, open.backups + 1, open.segments));
+            return;
+        }
+        List<SegmentName> chain = SegmentName.chain(logOf(backup), backup.index());
+        LogMark last = backup.mark();
+        for (SegmentName name : chain) {
+            last = new LogMark(
+                    name.last(), Math.max(last.revision(), name.revision()), Math.max(last.millis(), name.millis()));
+        }
+        spans.add(new Span(history, backup.mark(), last, 1, chain.size()));
+    }
+
+    /** A snapshot of {@code recover} may end with entries that were never committed, so no segment continues it. */
+    private List<SegmentName> logOf(Entry backup) {
+        return backup.isBase() ? logs.getOrDefault(BackupRetention.idOf(backup), List.of()) : List.of();
+    }
+
+    /** Returns the spans, the earliest first. */
+    public List<Span> spans() {
+        return List.copyOf(spans);
+    }
+
+    /** Describes each object that is missing, or cannot be read. */
+    public List<String> faults() {
+        List<String> faults = new ArrayList<>();
+        missing.forEach(
+                known -> faults.add(known.path() + " is missing; if it was deleted on purpose, delete its record too"));
+        entries.stream()
+                .filter(backup -> !backup.error().isEmpty())
+                .forEach(backup -> faults.add(locate(backup) + ": " + backup.error()));
+        return faults;
+    }
+
+    /** Describes each object that is in no span. */
+    public List<String> others() {
+        List<String> others = new ArrayList<>();
+        for (Entry backup : entries) {
+            if (backup.lacksRecord()) {
+                others.add(locate(backup) + " has no record");
+            } else if (backup.known() != null && !backup.isClean()) {
+                others.add(locate(backup) + " was written during the alarm CORRUPT");
+            }
+        }
+        logs.forEach((history, log) -> {
+            long end = spansOf(history).stream()
+                    .mapToLong(span -> span.last.index())
+                    .max()
+                    .orElse(0);
+            if (log.get(log.size() - 1).last() > end) {
+                others.add(
+                        "history " + Long.toHexString(history) + " has segments that follow no full backup, or a gap");
+            }
+        });
+        return others;
+    }
+
+    private String locate(Entry backup) {
+        return catalog.store.locate(backup.name());
+    }
+
+    private List<Span> spansOf(long history) {
+        return spans.stream().filter(span -> span.history == history).toList();
+    }
+
+    /** Returns the latest state of a history; null for the one that continues all others. */
+    public RestorePoint latest(@Nullable Long history) {
+        Entry base = latestOf(choose(history, span -> true, "a backup", true));
+        requireNoLaterBackup(base, Long.MAX_VALUE);
+        return RestorePoint.atIndex(
+                catalog, base, logOf(base), base.latest().position().index());
+    }
+
+    /** Returns the state at a time. It has no write that a leader has applied later. */
+    public RestorePoint atTime(@Nullable Long history, long millis) {
+        long id = choose(
+                history, span -> span.first.millis() <= millis, "a backup up to " + Instant.ofEpochMilli(millis), true);
+        Entry base = lastBackup(id, backup -> backup.mark().millis() <= millis);
+        if (base.equals(latestOf(id))) {
+            requireNoLaterBackup(base, millis);
+        }
+        return RestorePoint.atTime(
+                catalog,
+                base,
+                logOf(base),
+                millis,
+                latestOf(id).latest().position().index());
+    }
+
+    /** Returns the state at a revision. */
+    public RestorePoint atRevision(@Nullable Long history, long revision) {
+        long id = choose(
+                history,
+                span -> span.first.revision() <= revision && revision <= span.last.revision(),
+                "the revision " + revision + ", which is not archived, or was skipped by a recovery",
+                false);
+        Entry base = lastBackup(id, backup -> backup.mark().revision() <= revision);
+        return RestorePoint.atRevision(catalog, base, logOf(base), revision);
+    }
+
+    /** A backup that is missing, or whose record cannot be read, may be the one that was asked for. */
+    private void requireNoLaterBackup(Entry base, long millis) {
+        boolean later = missing.stream()
+                        .anyMatch(known -> known.origin() != null
+                                && Objects.requireNonNull(known.origin()).millis() <= millis
+                                && !base.latest().supersedes(known)
+                                && (known.historyId() == historyOf(base) || known.supersedes(base.latest())))
+                || entries.stream()
+                        .anyMatch(other ->
+                                !other.error().isEmpty() && other.name().compareTo(base.name()) > 0);
+        if (later) {
+            throw new SnapshotException(
+                    String.join("; ", faults()) + ". The latest state without it is --history="
+                            + Long.toHexString(historyOf(base)) + " --rev="
+                            + base.latest().revision(),
+                    null);
+        }
+    }
+
+    private static long historyOf(Entry backup) {
+        return BackupRetention.idOf(backup);
+    }
+
+    private Entry latestOf(long history) {
+        return lastBackup(history, backup -> true);
+    }
+
+    private Entry lastBackup(long history, Predicate<Entry> wanted) {
+        return entries.stream()
+                .filter(backup -> backup.isClean() && historyOf(backup) == history && wanted.test(backup))
+                .reduce((one, other) ->
+                        other.latest().position().compareTo(one.latest().position()) > 0 ? other : one)
+                .orElseThrow();
+    }
+
+    private long choose(@Nullable Long named, Predicate<Span> wanted, String what, boolean successorWins) {
+        List<Long> ids = spans.stream()
+                .filter(span -> (named == null || named == span.history) && wanted.test(span))
+                .map(Span::history)
+                .distinct()
+                .toList();
+        List<Long> last = ids.stream()
+                .filter(id -> !successorWins || ids.stream().noneMatch(other -> succeeds(other, id)))
+                .toList();
+        String location = catalog.store.locate("");
+        if (ids.isEmpty()) {
+            List<String> notes = new ArrayList<>(faults());
+            notes.addAll(spans.isEmpty() ? others() : List.of("\"quoratectl backup list\" shows what it has"));
+            throw new SnapshotException(
+                    (named == null ? "" : "history " + Long.toHexString(named) + " in ") + location + " does not have "
+                            + what
+                            + notes.stream().limit(3).map(note -> "; " + note).collect(Collectors.joining()),
+                    null);
+        } else if (last.size() != 1) {
+            throw new SnapshotException(
+                    location + " has several histories, each with writes that the others may lack: choose one of "
+                            + (last.isEmpty() ? ids : last)
+                                    .stream().map(Long::toHexString).collect(Collectors.joining(", "))
+                            + " with --history",
+                    null);
+        }
+        return last.get(0);
+    }
+
+    /** A drill continues the history that it was restored from too, but has another token or other addresses. */
+    private boolean succeeds(long later, long earlier) {
+        KnownSnapshot one = latestOf(later).latest();
+        KnownSnapshot other = latestOf(earlier).latest();
+        return later != earlier
+                && one.supersedes(other)
+                && Objects.requireNonNull(one.origin())
+                        .owner()
+                        .matches(Objects.requireNonNull(other.origin()).owner());
+    }
+}

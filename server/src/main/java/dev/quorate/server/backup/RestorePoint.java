@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.server.archive.LogLink;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.Segment;
+import dev.quorate.server.archive.SegmentName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state that can be restored: a full backup, and the archived entries after it. It gives that state or fails, and
+ * never an older one. All methods block, and throw {@link SnapshotException} with the remedy. Immutable.
+ */
+@API(status = API.Status.INTERNAL)
+public final class RestorePoint {
+    private static final long NO_LIMIT = Long.MAX_VALUE;
+
+    private final BackupCatalog catalog;
+    private final BackupCatalog.Entry base;
+    private final List<SegmentName> chain;
+    private final long lastIndex;
+    private final long revisionMax;
+
+    private RestorePoint(
+            BackupCatalog catalog,
+            BackupCatalog.Entry base,
+            List<SegmentName> chain,
+            long lastIndex,
+            long revisionMax) {
+        this.catalog = catalog;
+        this.base = base;
+        this.chain = chain;
+        this.lastIndex = lastIndex;
+        this.revisionMax = revisionMax;
+    }
+
+    /** Returns the state after an entry, given the segments of the backup's history. */
+    static RestorePoint atIndex(BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long index) {
+        RestorePoint point = new RestorePoint(catalog, base, SegmentName.chain(log, base.index()), index, NO_LIMIT);
+        if (point.chainEnd() < index) {
+            throw point.gap(log);
+        }
+        return point;
+    }
+
+    /** Returns the state at a revision that the backup or its segments reach. */
+    static RestorePoint atRevision(
+            BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long revision) {
+        return new RestorePoint(catalog, base, SegmentName.chain(log, base.index()), NO_LIMIT, revision);
+    }
+
+    /**
+     * Returns the last state that a leader has observed up to a time.
+     *
+     * @param historyEnd the last index of the history that the location has in any form
+     */
+    static RestorePoint atTime(
+            BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long millis, long historyEnd) {
+        List<SegmentName> chain = SegmentName.chain(log, base.index());
+        RestorePoint all = new RestorePoint(catalog, base, chain, NO_LIMIT, NO_LIMIT);
+        int at = 0;
+        while (at < chain.size() && chain.get(at).millis() < millis) {
+            at++;
+        }
+        if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < historyEnd) {
+            throw all.gap(log);
+        }
+        long index = base.index();
+        // The marks of a later leader may be earlier, so the first mark after the time ends the search.
+        for (LogMark mark : chain.isEmpty()
+                ? List.<LogMark>of()
+                : all.read(Math.min(at, chain.size() - 1)).marks()) {
+            if (mark.millis() > millis && mark.index() > base.index()) {
+                break;
+            }
+            index = Math.max(index, mark.index());
+        }
+        return new RestorePoint(catalog, base, chain, index, NO_LIMIT);
+    }
+
+    private long chainEnd() {
+        return chain.isEmpty() ? base.index() : chain.get(chain.size() - 1).last();
+    }
+
+    /** Returns where a person finds the full backup. */
+    public String backup() {
+        return catalog.store.locate(base.name());
+    }
+
+    public long historyId() {
+        return base.latest().historyId();
+    }
+
+    /** Returns the state of the full backup. */
+    public LogMark start() {
+        return base.mark();
+    }
+
+    /** Returns how many entries a replay applies at most. */
+    public long entriesMax() {
+        long end = base.index();
+        for (int i = 0;
+                i < chain.size()
+                        && (i == 0 ? start().revision() : chain.get(i - 1).revision()) < revisionMax;
+                i++) {
+            end = chain.get(i).last();
+        }
+        return Math.min(end, lastIndex) - base.index();
+    }
+
+    /** Writes the full backup to a new file, and verifies it. */
+    public void download(Path file, LongConsumer progress) {
+        try {
+            DurableFiles.write(file, out -> catalog.copy(base, out, progress));
+        } catch (IOException e) {
+            throw new SnapshotException("cannot copy " + backup() + " to " + file + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /**
+     * Opens the verified full backup.
+     *
+     * @param scratch receives it if it is in a bucket; the caller deletes that file
+     */
+    public SnapshotFile open(SnapshotFormat format, Path scratch, LongConsumer progress) {
+        if (catalog.store.isRemote()) {
+            download(scratch, progress);
+            return format.open(scratch);
+        }
+        try {
+            catalog.verify(base);
+            return catalog.open(base.name(), false);
+        } catch (IOException | SnapshotException e) {
+            throw new SnapshotException("cannot restore " + backup() + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /** Reads the segments, and checks that each continues the one before. */
+    void verifyLog() {
+        LogLink end = base.link();
+        for (int i = 0; i < chain.size() && end.index() < lastIndex; i++) {
+            end = readAfter(i, end).link(chain.get(i).last());
+        }
+    }
+
+    /**
+     * Applies the entries after the full backup.
+     *
+     * @param store applies entries, and returns its revision
+     * @return the state that was reached, with the first time at which a leader has observed it or a later one
+     */
+    public LogMark replay(ToLongFunction<List<Entry>> store) {
+        LogMark state = base.mark();
+        LogLink end = base.link();
+        for (int i = 0; i < chain.size() && state.index() < lastIndex && state.revision() < revisionMax; i++) {
+            Segment segment = readAfter(i, end);
+            for (LogMark mark : segment.marks()) {
+                LogMark before = state;
+                state = apply(
+                        segment, state, mark.index(), mark.revision() == revisionMax ? NO_LIMIT : revisionMax, store);
+                if (state.index() == mark.index() && state.revision() != mark.revision()) {
+                    throw unusable(
+                            i,
+                            "entry " + mark.index() + " gives the revision " + state.revision() + ", but gave "
+                                    + mark.revision() + " in the cluster");
+                } else if (state.index() > before.index()) {
+                    state = new LogMark(state.index(), state.revision(), mark.millis());
+                }
+            }
+            state = apply(segment, state, segment.lastIndex(), revisionMax, store);
+            end = segment.link(segment.lastIndex());
+        }
+        if (revisionMax != NO_LIMIT && state.revision() != revisionMax) {
+            throw new SnapshotException(
+                    "the archive ends at revision " + state.revision() + ", before " + revisionMax, null);
+        }
+        return state;
+    }
+
+    /** An entry raises the revision by at most one. */
+    private LogMark apply(
+            Segment segment, LogMark from, long upTo, long revisionLimit, ToLongFunction<List<Entry>> store) {
+        long index = from.index();
+        long revision = from.revision();
+        while (index < Math.min(upTo, lastIndex) && revision < revisionLimit) {
+            long count = Math.min(Math.min(upTo, lastIndex) - index, revisionLimit - revision);
+            revision = store.applyAsLong(segment.entries(index, index + count));
+            index += count;
+        }
+        return new LogMark(index, revision, from.millis());
+    }
+
+    private Segment readAfter(int position, LogLink end) {
+        Segment segment = read(position);
+        if (segment.link(end.index()).contradicts(end)) {
+            throw unusable(position, "it continues another log; a clone of the cluster may use the same location");
+        }
+        return segment;
+    }
+
+    private Segment read(int position) {
+        try {
+            return catalog.read(chain.get(position));
+        } catch (IOException | SnapshotException e) {
+            throw unusable(position, FailureText.of(e));
+        }
+    }
+
+    private SnapshotException unusable(int position, String cause) {
+        SegmentName name = chain.get(position);
+        return new SnapshotException(
+                "cannot replay " + catalog.store.locate(name.text()) + ": " + cause + remedy(position, name), null);
+    }
+
+    private SnapshotException gap(List<SegmentName> log) {
+        SegmentName later = log.stream()
+                .filter(name -> name.last() > chainEnd())
+                .findFirst()
+                .orElse(null);
+        return new SnapshotException(
+                "the log archive in " + catalog.store.locate("") + " lacks the entry " + (chainEnd() + 1)
+                        + remedy(chain.size(), later),
+                null);
+    }
+
+    private String remedy(int usable, @Nullable SegmentName later) {
+        SegmentName last = usable == 0 ? null : chain.get(usable - 1);
+        boolean marked = last != null && last.revision() > start().revision();
+        long revision = marked ? last.revision() : start().revision();
+        return ". The last state before that has the revision " + revision + ", of "
+                + Instant.ofEpochMilli(marked ? last.millis() : start().millis())
+                + ". \"quoratectl backup fetch\" writes it to a file with --history=" + Long.toHexString(historyId())
+                + " --rev=" + revision
+                + (later == null || base.tip() == null
+                        ? ""
+                        : ". For --initial-snapshot to restore it without the later writes, move away "
+                                + catalog.store.locate(later.text()) + " and the later names of that history");
+    }
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.offline;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageSnapshot;
+import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.ConfStateRecord;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.backup.BackupBucket;
+import dev.quorate.server.backup.BackupFolder;
+import dev.quorate.server.backup.BackupStore;
+import dev.quorate.server.backup.RestorePoint;
+import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.transfer.StoreReplacement;
+import dev.quorate.server.transfer.VerifiedSnapshots;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a state of a backup location as an ordinary snapshot file. Blocks. */
+@API(status = API.Status.INTERNAL)
+public final class BackupFetch {
+    private BackupFetch() {}
+
+    /** The long parts of a fetch, in their order. Without entries to replay, there is only the first. */
+    public enum Step {
+        /** Counts bytes; the total is not known. */
+        DOWNLOAD,
+        /** Counts bytes. */
+        LOAD,
+        /** Counts entries. */
+        REPLAY,
+        /** Counts bytes. */
+        WRITE
+    }
+
+    /** Receives the progress on the calling thread. A total is an upper bound, or 0 if it is not known. */
+    @FunctionalInterface
+    public interface Progress {
+        void report(Step step, long done, long total);
+    }
+
+    /** Opens a directory or the URL of a bucket. Throws {@link IllegalArgumentException} for an invalid argument. */
+    public static BackupStore open(String location, @Nullable Path keyFile) {
+        if (BackupConfig.isUrl(location)) {
+            ConfigRules.checkBucket("the location", location);
+            return BackupBucket.open(location, keyFile, Adapters.INSTALLED);
+        } else if (!Files.isDirectory(Path.of(location))) {
+            throw new IllegalArgumentException(location + " is neither a directory nor a URL like s3://BUCKET/PREFIX");
+        } else if (keyFile != null) {
+            throw new IllegalArgumentException("--backup-key-file needs a bucket: a directory is not encrypted");
+        }
+        return new BackupFolder(Path.of(location), SnapshotFormats.find());
+    }
+
+    /**
+     * Writes a new file, which appears complete and verified. A replay needs room for two copies of the store there.
+     *
+     * @param scratch an empty directory on the file system of the file; the caller deletes it
+     * @param engine the storage engine for the replay
+     * @return the state that the file has
+     * @throws dev.quorate.api.snapshot.SnapshotException if an object is missing or damaged
+     */
+    public static LogMark write(RestorePoint point, Path file, Path scratch, String engine, Progress progress)
+            throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        SnapshotFormat format = SnapshotFormats.find();
+        Path part = scratch.resolve("snapshot.db");
+        LogMark reached = point.start();
+        if (point.entriesMax() == 0) {
+            point.download(part, bytes -> progress.report(Step.DOWNLOAD, bytes, 0));
+        } else {
+            try (StorageEngine store = StorageEngines.named(engine).open(scratch.resolve("store"), Buckets.ALL)) {
+                try (SnapshotFile base = point.open(format, part, bytes -> progress.report(Step.DOWNLOAD, bytes, 0))) {
+                    SnapshotMark start = new SnapshotMark(reached.index(), 1, ConfState.EMPTY);
+                    StoreReplacement.install(
+                            store, start, base, bytes -> progress.report(Step.LOAD, bytes, base.sizeBytes()));
+                }
+                Files.deleteIfExists(part);
+                reached = replay(point, store, progress);
+                try (StorageSnapshot rows = store.snapshot()) {
+                    var image = format.image(rows, Buckets.ALL);
+                    VerifiedSnapshots.write(
+                            image, part, bytes -> progress.report(Step.WRITE, bytes, image.sizeBytes()));
+                }
+            }
+        }
+        VerifiedSnapshots.open(format, part).close();
+        if (!DurableFiles.renameIfAbsent(part, file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        return reached;
+    }
+
+    private static LogMark replay(RestorePoint point, StorageEngine store, Progress progress) {
+        long total = point.entriesMax();
+        LogMark reached;
+        try (Threads threads = new Threads(LogReplay.FAULTS);
+                LogReplay log = new LogReplay(
+                        store, MemberConfig.DEFAULTS, LogReplay.environment(new SystemClock(), threads.timer()))) {
+            reached = point.replay(entries -> {
+                long revision = log.applyAndCompact(entries);
+                progress.report(
+                        Step.REPLAY,
+                        entries.get(entries.size() - 1).index() - point.start().index(),
+                        total);
+                return revision;
+            });
+        }
+        Map<Boolean, List<Long>> ids = Membership.restore(store).members().stream()
+                .collect(Collectors.partitioningBy(
+                        Member::learner, Collectors.mapping(Member::id, Collectors.toList())));
+        ConfStateRecord members =
+                ConfStateRecord.of(ids.getOrDefault(false, List.of()), ids.getOrDefault(true, List.of()));
+        store.write(new WriteBatch().put(Buckets.META, Buckets.CONF_STATE, members.encode()), reached.index());
+        return reached;
+    }
+}
