@@ -29,6 +29,7 @@
     <module>storage-bbolt</module>
     <module>addons/snapshot-bbolt</module>
     <module>support/security</module>
+    <module>addons/backup-s3</module>
     <module>server</module>
     <module>support/keys-v2</module>
     <module>migrate-v2</module>
@@ -72,6 +73,7 @@
     <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -80,6 +82,7 @@
     <h2.version>2.4.240</h2.version>
     <jna.version>5.18.1</jna.version>
     <jackson.version>2.23.1</jackson.version>
+    <jagged.version>1.0.0</jagged.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jimfs.version>1.3.0</jimfs.version>
     <jline.version>4.5.0</jline.version>
@@ -167,6 +170,7 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-tracing</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-backup-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-shaded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-dist</artifactId><version>${project.version}</version></dependency>

@@ -59,6 +59,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-tracing</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-backup-s3</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId></dependency>

@@ -60,6 +60,7 @@ module dev.quorate.api {
             dev.quorate.mvcc,
             dev.quorate.proxy,
             dev.quorate.raft.spi,
+            dev.quorate.s3,
             dev.quorate.security,
             dev.quorate.server,
             dev.quorate.shaded.client,

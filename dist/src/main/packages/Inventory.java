@@ -46,7 +46,7 @@ final class Inventory {
             lines.add(describe(component, licenses));
         }
         Files.write(licenses.resolve("THIRD-PARTY.txt"), lines);
-        for (String jar : List.of("common.jar", "server.jar")) {
+        for (String jar : List.of("common.jar", "server.jar", "s3.jar")) {
             Path merged = home.resolve("lib").resolve(jar);
             if (Files.exists(merged)) { // the package for Windows has the original jars, with their license files
                 copyLicenseFiles(merged, licenses);

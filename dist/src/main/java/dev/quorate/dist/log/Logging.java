@@ -64,6 +64,8 @@ public final class Logging {
         // Logs a stack trace for each response to a disconnected client.
         context.getLogger("io.grpc.netty.NettyServerHandler").setLevel(Level.ERROR);
         context.getLogger("io.vertx").setLevel(Level.WARN);
+        // At the level debug, the SDK logs each signed request with its session token.
+        context.getLogger("software.amazon.awssdk").setLevel(Level.WARN);
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }
