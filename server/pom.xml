@@ -28,6 +28,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><scope>runtime</scope></dependency>
     <!-- The simulation runs the remote client. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-backup-s3</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-impl</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
