@@ -105,7 +105,8 @@ public final class Programs {
                     List.of(
                             new Command("file <subcommand>", "Runs etcdutl's offline commands on data files")
                                     .add(OfflineCommands.files()),
-                            OfflineCommands.storage()));
+                            OfflineCommands.storage(),
+                            OfflineCommands.backup()));
             add(root, "Utility commands", List.of(ShellCommand.create(() -> root(name))));
         }
         add(root, "Utility commands", ToolCommands.load());

@@ -43,6 +43,11 @@ public final class OfflineCommands {
         return StorageCommands.create();
     }
 
+    /** Creates the commands for backup directories and buckets. */
+    public static Command backup() {
+        return BackupCommands.create();
+    }
+
     /** Creates the command that continues a cluster without a quorum. */
     public static Command recovery() {
         return RecoverCommand.create();

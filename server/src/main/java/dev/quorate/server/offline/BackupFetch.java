@@ -67,8 +67,10 @@ public final class BackupFetch {
         if (BackupConfig.isUrl(location)) {
             ConfigRules.checkBucket("the location", location);
             return BackupBucket.open(location, keyFile, Adapters.INSTALLED);
-        } else if (!Files.isDirectory(Path.of(location))) {
-            throw new IllegalArgumentException(location + " is neither a directory nor a URL like s3://BUCKET/PREFIX");
+        } else if (location.isEmpty() || !Files.isDirectory(Path.of(location))) {
+            String shown =
+                    location.matches("(?s)|.*[@?].*") ? "the location" : location; // a mistyped URL with a secret
+            throw new IllegalArgumentException(shown + " is neither a directory nor a URL like s3://BUCKET/PREFIX");
         } else if (keyFile != null) {
             throw new IllegalArgumentException("--backup-key-file needs a bucket: a directory is not encrypted");
         }
@@ -94,7 +96,8 @@ public final class BackupFetch {
         if (point.entriesMax() == 0) {
             point.download(part, bytes -> progress.report(Step.DOWNLOAD, bytes, 0));
         } else {
-            try (StorageEngine store = StorageEngines.named(engine).open(scratch.resolve("store"), Buckets.ALL)) {
+            Path folder = Files.createDirectory(scratch.resolve("store"));
+            try (StorageEngine store = StorageEngines.named(engine).open(folder, Buckets.ALL)) {
                 try (SnapshotFile base = point.open(format, part, bytes -> progress.report(Step.DOWNLOAD, bytes, 0))) {
                     SnapshotMark start = new SnapshotMark(reached.index(), 1, ConfState.EMPTY);
                     StoreReplacement.install(

@@ -66,7 +66,7 @@ class EarlySignalTest {
     }
 
     /** Sends a signal as soon as the command listens for it. */
-    private static final class InterruptingUser implements Console.User {
+    static final class InterruptingUser implements Console.User {
         @Override
         public String askPassword(Console console, String prompt) {
             throw new AssertionError(prompt);

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.offline;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Progress;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.backup.BackupHistories;
+import dev.quorate.server.backup.BackupStore;
+import dev.quorate.server.backup.RestorePoint;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.offline.BackupFetch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One run of {@code backup fetch} or {@code backup verify}. */
+final class BackupRestore {
+    private final Arguments arguments;
+    private final Console console;
+    private final @Nullable Long history;
+    private final @Nullable OffsetDateTime time;
+    private volatile boolean interrupted;
+    private BackupFetch.@Nullable Step step;
+    private Progress progress;
+
+    private interface Work {
+        void run(BackupHistories histories, RestorePoint point, Path scratch) throws IOException;
+    }
+
+    BackupRestore(Arguments arguments, Console console) {
+        this.arguments = arguments;
+        this.console = console;
+        if (arguments.isSet("time") && arguments.isSet("rev")) {
+            throw ExitException.badArguments("choose either --time or --rev");
+        } else if (arguments.isSet("rev") && arguments.number("rev") < 1) {
+            throw ExitException.badArguments("--rev must be at least 1; omit it for the latest state");
+        } else if (arguments.isSet("history") && !arguments.text("history").matches("\\p{XDigit}{1,16}")) {
+            throw ExitException.badArguments("--history must be a hexadecimal ID that \"backup list\" prints");
+        }
+        history = arguments.isSet("history") ? Long.parseUnsignedLong(arguments.text("history"), 16) : null;
+        Instant now = Instant.ofEpochMilli(console.timer().wallMillis());
+        time = arguments.isSet("time") ? TypedTime.parse(arguments.text("time"), ZoneId.systemDefault(), now) : null;
+        progress = new Progress(console, "fetch");
+    }
+
+    void fetch() throws IOException {
+        if (arguments.count() != 2 || BackupConfig.isUrl(arguments.text(1))) {
+            throw ExitException.badArguments("backup fetch expects two arguments <location> <file>");
+        }
+        Path file = Path.of(arguments.text(1));
+        if (Files.exists(file.toAbsolutePath(), LinkOption.NOFOLLOW_LINKS)) {
+            throw new ExitException(ExitException.FAILED, "\"" + file + "\" exists already; name a new file");
+        }
+        run(Objects.requireNonNull(file.toAbsolutePath().getParent()), (histories, point, scratch) -> {
+            histories.faults().forEach(this::warn);
+            write(histories, point, file, scratch);
+            console.out().println("Snapshot saved at " + file);
+        });
+    }
+
+    void verify() throws IOException {
+        if (arguments.count() != 1) {
+            throw ExitException.badArguments("backup verify expects one argument <location>");
+        }
+        String usual = console.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
+        Path parent = Path.of(arguments.isSet("temp-dir") ? arguments.text("temp-dir") : usual);
+        LiveHash cluster = arguments.isSet("endpoints") ? new LiveHash(arguments, console) : null;
+        run(parent, (histories, point, scratch) -> {
+            histories.others().forEach(this::warn);
+            if (cluster != null && time == null) {
+                cluster.prefetch(
+                        arguments.isSet("rev")
+                                ? arguments.number("rev")
+                                : end(histories, point).revision());
+            }
+            Path file = scratch.resolve("verified.db");
+            LogMark reached = write(histories, point, file, scratch);
+            if (!histories.faults().isEmpty()) {
+                throw new ExitException(ExitException.FAILED, String.join("; ", histories.faults()));
+            }
+            String result = cluster == null
+                    ? "not compared with the cluster, since --endpoints is not given"
+                    : cluster.compare(
+                            file, reached.revision(), end(histories, point).revision());
+            console.out().println(result);
+        });
+    }
+
+    private void run(Path parent, Work work) throws IOException {
+        if (!Files.isDirectory(parent)) {
+            throw new ExitException(ExitException.FAILED, parent + " is not a directory");
+        }
+        if (time != null) {
+            console.out()
+                    .println("--time is read as " + time + ", which is " + time.toInstant())
+                    .flush();
+        }
+        Failures.report("", "", () -> {
+            try (BackupStore store = BackupCommands.open(arguments)) {
+                BackupHistories histories = new BackupHistories(store);
+                RestorePoint point = choose(histories);
+                Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");
+                try {
+                    console.user().onEnd(() -> {
+                        interrupted = true;
+                        delete(scratch); // the download may hang, and a second signal skips the finally block
+                    });
+                    work.run(histories, point, scratch);
+                } catch (IOException | RuntimeException e) {
+                    explain(e, parent);
+                    throw e;
+                } finally {
+                    String failure = delete(scratch);
+                    if (!failure.isEmpty()) {
+                        warn("cannot delete " + scratch + ": " + failure);
+                    }
+                }
+            }
+        });
+    }
+
+    private RestorePoint choose(BackupHistories histories) {
+        if (time != null) {
+            return histories.atTime(history, time.toInstant().toEpochMilli());
+        }
+        return arguments.isSet("rev")
+                ? histories.atRevision(history, arguments.number("rev"))
+                : histories.latest(history);
+    }
+
+    private void explain(Exception failure, Path parent) {
+        if (interrupted) {
+            throw new ExitException(ExitException.INTERRUPTED, "interrupted");
+        } else if (FailureText.of(failure).matches("(?is).*(no space left|not enough space|quota exceeded).*")) {
+            throw new ExitException(
+                    ExitException.FAILED,
+                    FailureText.of(failure) + "; " + parent + " needs room for twice the store"
+                            + (arguments.count() == 1 ? ": name another directory with --temp-dir" : ""));
+        }
+    }
+
+    private LogMark write(BackupHistories histories, RestorePoint point, Path file, Path scratch) throws IOException {
+        LogMark reached = BackupFetch.write(point, file, scratch, "bbolt", this::show);
+        progress.end();
+        console.out()
+                .println("restored revision " + reached.revision() + " of " + BackupCommands.time(reached.millis())
+                        + ", history " + Long.toHexString(point.historyId()) + ", from " + point.backup() + " and "
+                        + (reached.index() - point.start().index()) + " log entries")
+                .flush();
+        if (time != null
+                && time.toInstant().toEpochMilli() > end(histories, point).millis()) {
+            warn("the history ends before --time: the cluster was idle, or its later writes are not archived");
+        }
+        return reached;
+    }
+
+    private static LogMark end(BackupHistories histories, RestorePoint point) {
+        return histories.spans().stream()
+                .filter(span -> span.history() == point.historyId())
+                .map(BackupHistories.Span::last)
+                .reduce(point.start(), (one, other) -> other.index() >= one.index() ? other : one);
+    }
+
+    private void show(BackupFetch.Step current, long done, long total) {
+        if (interrupted) {
+            throw new ExitException(ExitException.INTERRUPTED, "interrupted");
+        } else if (current != step) {
+            progress.end();
+            progress = new Progress(console, current.name().toLowerCase(Locale.ROOT));
+            step = current;
+        }
+        progress.update(total > 0 ? Math.min(done, total) : done, total);
+    }
+
+    /** Returns the failure, or an empty text. */
+    private synchronized String delete(Path scratch) {
+        try {
+            DurableFiles.deleteTree(scratch);
+            return "";
+        } catch (IOException e) {
+            return FailureText.of(e);
+        }
+    }
+
+    private void warn(String problem) {
+        console.err().println("warning: " + problem).flush();
+    }
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.offline;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.HashKvResponse;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.ctl.client.Client;
+import dev.quorate.ctl.client.ErrorText;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.session.Session;
+import dev.quorate.server.offline.StoredKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a restored file with the running cluster. Only hashes with the same compact revision are comparable. */
+final class LiveHash {
+    private final Session session;
+    private @Nullable HashKvResponse hash;
+    private long clusterRevision;
+    private String failure = "";
+
+    LiveHash(Arguments arguments, Console console) {
+        session = Session.of(arguments, console);
+    }
+
+    /** Asks for the hash. Called before a long download too, since the cluster may compact meanwhile. */
+    void prefetch(long revision) {
+        hash = null;
+        try (Client client = session.client()) {
+            clusterRevision = client.within(session.commandDeadline())
+                    .range(RangeRequest.of(Bytes.utf8("health")))
+                    .header()
+                    .revision();
+            // For the revision of a compaction, a member answers with the hash from before that compaction.
+            HashKvResponse latest = revision == clusterRevision ? hashKv(client, 0) : null;
+            hash = latest != null && latest.hashRevision() == revision ? latest : hashKv(client, revision);
+        } catch (EtcdException e) {
+            failure = ErrorText.of(e);
+        }
+    }
+
+    private HashKvResponse hashKv(Client client, long revision) {
+        return (session.hasCommandTimeout() ? client.within(session.commandDeadline()) : client)
+                .maintenance(member -> member.hashKv(revision));
+    }
+
+    /** Returns the result if the hashes are equal. Throws {@link ExitException} if they differ or were not compared. */
+    String compare(Path file, long revision, long archivedRevision) throws IOException {
+        if (hash == null || hash.hashRevision() != revision) {
+            prefetch(revision);
+        }
+        HashKvResponse live = hash;
+        String lag = clusterRevision < archivedRevision
+                ? "the cluster is at revision " + clusterRevision + ", before the archive"
+                : "the archive is " + (clusterRevision - archivedRevision) + " revisions behind the cluster";
+        if (live == null) {
+            throw failed("not compared with the cluster: " + failure + (clusterRevision == 0 ? "" : "; " + lag));
+        }
+        HashKvResponse own = StoredKeys.hash(file, 0);
+        if (own.compactRevision() != live.compactRevision()) {
+            throw failed("not compared with the cluster: it is compacted at revision "
+                    + Math.max(0, live.compactRevision()) + ", and the restored state at "
+                    + Math.max(0, own.compactRevision()) + ". Verify the latest state once the compaction is archived; "
+                    + lag);
+        } else if (own.hash() != live.hash()) {
+            throw failed("the hash at revision " + revision + " differs from the cluster's: check that the location"
+                    + " and --history are those of this cluster, and run \"quoratectl doctor\"; " + lag);
+        }
+        return "the hash at revision " + revision + " equals the cluster's; " + lag;
+    }
+
+    private static ExitException failed(String problem) {
+        return new ExitException(ExitException.FAILED, problem);
+    }
+}
