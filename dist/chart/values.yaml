@@ -19,13 +19,28 @@ storage:
   size: 8Gi
   storageClass: ""
 
-# Each member's backup volume. The leader writes to its own, which must hold retention + 1 copies of the store.
 backups:
   enabled: true
   interval: 6h
   retention: 6
+  # Without a bucket, each member has a backup volume. The leader writes to its own, which must hold retention + 1 copies of the store.
   size: 16Gi
   storageClass: ""
+  # An S3 bucket replaces the backup volumes. A cluster without data restores the latest state from it.
+  bucket:
+    # Such as s3://backups/production. The bucket must exist, and each release needs its own prefix.
+    url: ""
+    # For another service than AWS, such as https://s3.example.com.
+    endpoint: ""
+    region: ""
+    # A Secret with ca.crt, if the endpoint's certificate is from a private CA.
+    caSecret: ""
+    # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the pods need a service account with a role.
+    credentialsSecret: ""
+    # A Secret with key.txt, an age identity file. Without it, backups are not encrypted. Keep a copy outside Kubernetes.
+    keySecret: ""
+    # How often the leader archives the writes since the last backup. 0 turns the log archive off.
+    logInterval: 5s
 
 # The heap is sized by the memory limit, so that limit is required.
 resources:
@@ -46,8 +61,13 @@ podAnnotations: {}
 podLabels: {}
 # Replaces the whole default, which is user, group and fsGroup 2379, runAsNonRoot, and the seccomp profile RuntimeDefault.
 podSecurityContext: {}
-# An existing service account. The pods do not mount its token.
+# The pods' service account. They do not mount its token for the Kubernetes API.
 serviceAccountName: ""
+serviceAccount:
+  # Creates the account. Without serviceAccountName, it has the name of the StatefulSet.
+  create: false
+  # Such as eks.amazonaws.com/role-arn.
+  annotations: {}
 
 # Flags of quorated, without the leading dashes, such as {quota-backend-bytes: 4294967296}.
 settings: {}
@@ -68,7 +88,7 @@ rootPassword:
   key: password
 
 # What a new cluster starts from: "upload", or a backup such as /backups/1/backup-2026-05-01T06-00-00Z.db.
-# It is ignored while the cluster has data.
+# It is ignored while the cluster has data. With a bucket, clear it after the restore.
 snapshot: ""
 # The directory on each volume that the cluster uses. A restore raises it, so that the earlier data and backups stay.
 generation: 1

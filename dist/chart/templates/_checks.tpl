@@ -22,8 +22,32 @@
     {{- fail (printf "podLabels has %s, by which the chart selects its pods; remove it" $label) }}
   {{- end }}
 {{- end }}
-{{- if and (hasPrefix "/backups/" .Values.snapshot) (not .Values.backups.enabled) }}
-  {{- fail "snapshot names a backup, but the pods have no backup volumes; set snapshot=upload" }}
+{{- if and (hasPrefix "/backups/" .Values.snapshot) (not (include "quorate.hasBackupVolumes" .)) }}
+  {{- fail "snapshot names a backup, but the pods have no backup volumes; set snapshot=upload, or clear it if that restore is finished" }}
+{{- end }}
+{{- if and (.Values.serviceAccount).annotations (not .Values.serviceAccount.create) }}
+  {{- fail "serviceAccount.annotations has no effect on an existing account; set serviceAccount.create=true, or annotate that account yourself" }}
+{{- end }}
+{{- include "quorate.checkBucket" . }}
+{{- end }}
+
+{{/* No message repeats a URL, since a wrong one may contain credentials. */}}
+{{- define "quorate.checkBucket" }}
+{{- $bucket := default dict .Values.backups.bucket }}
+{{- if not $bucket.url }}
+  {{- range $key, $value := omit $bucket "logInterval" }}
+    {{- if $value }}{{ fail (printf "backups.bucket.%s has no effect without a bucket; set backups.bucket.url" $key) }}{{ end }}
+  {{- end }}
+{{- else if not .Values.backups.enabled }}
+  {{- fail "backups.bucket.url has no effect with backups.enabled=false; set backups.enabled=true, which adds no volumes if there is a bucket" }}
+{{- else if not (regexMatch `^s3://[a-z0-9][a-z0-9._-]{1,61}[a-z0-9](/[\w.=-]+)*/?$` $bucket.url) }}
+  {{- fail "backups.bucket.url must have the form s3://BUCKET/PREFIX, with a valid bucket name in lower case, and only letters, digits and / . _ - = in the prefix; the endpoint, the region and the credentials have values of their own" }}
+{{- else if and $bucket.endpoint (not (regexMatch `^https?://([\w.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]+)?(/[\w.-]+)*/?$` $bucket.endpoint)) }}
+  {{- fail "backups.bucket.endpoint must be a URL such as https://s3.example.com:9000, without credentials or parameters" }}
+{{- else if and $bucket.caSecret (hasPrefix "http://" (default "" $bucket.endpoint)) }}
+  {{- fail "backups.bucket.caSecret has no effect without TLS; begin backups.bucket.endpoint with https://" }}
+{{- else if not (or $bucket.credentialsSecret (include "quorate.serviceAccountName" .)) }}
+  {{- fail "the pods have no credentials for the bucket; set backups.bucket.credentialsSecret, or give them a service account with a role" }}
 {{- end }}
 {{- end }}
 
@@ -40,11 +64,18 @@
       {{- fail (printf "this upgrade would drop %s.existingSecret; add --reset-then-reuse-values, or to drop it on purpose, first run: kubectl annotate statefulset %s quorate/%s-" . $name .) }}
     {{- end }}
   {{- end }}
+  {{- range $key, $annotation := dict "url" "quorate/bucket" "keySecret" "quorate/bucket-key" }}
+    {{- if and (hasKey $was $annotation) (not (get (default dict $.Values.backups.bucket) $key)) }}
+      {{- fail (printf "this upgrade would drop backups.bucket.%s; add --reset-then-reuse-values, or to drop it on purpose, first run: kubectl annotate statefulset %s %s-" $key $name $annotation) }}
+    {{- end }}
+  {{- end }}
   {{- $generation := int (get $was "quorate/generation") }}
   {{- $members := int $.Values.members }}
   {{- $pods := int (default $members $.Values.pods) }}
   {{- $replicas := int .spec.replicas }}
-  {{- if ne (get $was "quorate/claims") (include "quorate.claims" $) }}
+  {{- if and (include "quorate.bucketUrl" $) (get $was "quorate/claims" | fromJson).backups.enabled }}
+    {{- fail (printf "a bucket replaces the backup volumes, and Kubernetes cannot remove their claim template; see \"Move a running cluster to a bucket\" in the manual, which replaces the StatefulSet %s and keeps its pods" $name) }}
+  {{- else if ne (get $was "quorate/claims") (include "quorate.claims" $) }}
     {{- fail (printf "Kubernetes cannot change the claim templates %s; keep these values, or see \"Enlarge the volumes\" in the manual" (get $was "quorate/claims")) }}
   {{- else if ne (get $was "quorate/domain") (include "quorate.domain" $) }}
     {{- fail (printf "the members are named after %s; keep clusterDomain, or if the cluster has never formed, run helm uninstall, delete the Secret %s-peers if the chart has generated it, and install again" (get $was "quorate/domain") $name) }}
@@ -52,7 +83,8 @@
     {{- fail (printf "the release is at generation %d; set generation=%d, or abandon an unfinished restore with helm rollback" $generation $generation) }}
   {{- else if gt (int $.Values.generation) $generation }}
     {{- if not $.Values.snapshot }}
-      {{- fail "a new generation would start empty; set snapshot, or keep generation" }}
+      {{- $outcome := empty (include "quorate.bucketUrl" $) | ternary "would start empty" "does not restore the bucket by itself" }}
+      {{- fail (printf "a new generation %s; set snapshot, or keep generation" $outcome) }}
     {{- end }}
   {{- else if and $.Values.snapshot (ne $.Values.snapshot (get $was "quorate/snapshot")) }}
     {{- fail (printf "snapshot is ignored while the cluster has data; to restore it, also set generation=%d" (add1 $generation)) }}

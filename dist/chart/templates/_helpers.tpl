@@ -31,9 +31,40 @@ storageClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
+{{/* The bucket's URL with its parameters, or empty. With --reuse-values, the values of an earlier release lack the key. */}}
+{{- define "quorate.bucketUrl" }}
+{{- $bucket := default dict .Values.backups.bucket }}
+{{- $parameters := list }}
+{{- with $bucket.endpoint }}{{ $parameters = append $parameters (print "endpoint=" .) }}{{ end }}
+{{- with $bucket.region }}{{ $parameters = append $parameters (print "region=" .) }}{{ end }}
+{{- if $bucket.caSecret }}{{ $parameters = append $parameters "ca-file=/bucket/ca/ca.crt" }}{{ end }}
+{{- with $bucket.url }}{{ . }}{{ with $parameters }}?{{ join "&" . }}{{ end }}{{ end }}
+{{- end }}
+
+{{/* Empty unless the pods have backup volumes. */}}
+{{- define "quorate.hasBackupVolumes" }}
+{{- if and .Values.backups.enabled (not (include "quorate.bucketUrl" .)) }}true{{ end }}
+{{- end }}
+
+{{/* Empty unless the leader archives the log. */}}
+{{- define "quorate.logInterval" }}
+{{- if include "quorate.bucketUrl" . }}
+  {{- $interval := dig "logInterval" "5s" .Values.backups.bucket | toString }}
+  {{- if not (hasPrefix "0" $interval) }}{{ $interval }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Empty for the default account of the namespace. */}}
+{{- define "quorate.serviceAccountName" }}
+{{- if .Values.serviceAccountName }}{{ .Values.serviceAccountName }}
+{{- else if (.Values.serviceAccount).create }}{{ include "quorate.name" . }}
+{{- end }}
+{{- end }}
+
 {{/* The values that the claim templates depend on. */}}
 {{- define "quorate.claims" -}}
-{{ dict "storage" .Values.storage "backups" (pick .Values.backups "enabled" "size" "storageClass") | toJson }}
+{{- $backups := set (pick .Values.backups "size" "storageClass") "enabled" (not (empty (include "quorate.hasBackupVolumes" .))) -}}
+{{ dict "storage" .Values.storage "backups" $backups | toJson }}
 {{- end }}
 
 {{/* Changes with every upgrade that may restart the pods. */}}

@@ -39,4 +39,11 @@ spec:
           labels: {severity: warning}
           annotations: {summary: No member reports that it takes backups.}
         {{- end }}
+        {{- if include "quorate.logInterval" . }}
+        - alert: QuorateWritesNotArchived
+          expr: quorate_backup_log_unarchived_seconds{{ $own }} > 300
+          for: 1m
+          labels: {severity: critical}
+          annotations: {summary: "The bucket lacks the writes of the last {{ `{{ $value | humanizeDuration }}` }}. Run quoratectl doctor."}
+        {{- end }}
 {{- end }}

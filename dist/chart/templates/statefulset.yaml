@@ -10,6 +10,9 @@
 {{- end }}
 {{- $tls := dict "peer" (default (printf "%s-peers" $name) .Values.peerTls.existingSecret) }}
 {{- with .Values.clientTls.existingSecret }}{{ $_ := set $tls "client" . }}{{ end }}
+{{- $bucket := default dict .Values.backups.bucket }}
+{{- $bucketUrl := include "quorate.bucketUrl" . }}
+{{- $hasBackupVolumes := include "quorate.hasBackupVolumes" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -25,6 +28,12 @@ metadata:
     {{- if (get $.Values .).existingSecret }}
     quorate/{{ . }}: "true"
     {{- end }}
+    {{- end }}
+    {{- if $bucketUrl }}
+    quorate/bucket: "true"
+    {{- end }}
+    {{- if $bucket.keySecret }}
+    quorate/bucket-key: "true"
     {{- end }}
 spec:
   serviceName: {{ $name }}-peers
@@ -42,10 +51,10 @@ spec:
       annotations: {{ toJson . }}
       {{- end }}
     spec:
-      {{- with .Values.serviceAccountName }}
+      {{- with include "quorate.serviceAccountName" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
-      automountServiceAccountToken: false
+      automountServiceAccountToken: false # a platform that grants a role mounts a token of its own
       enableServiceLinks: false # their environment variables would look like settings
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
@@ -118,12 +127,21 @@ spec:
             - --cert-file=/tls/client/tls.crt
             - --key-file=/tls/client/tls.key
             {{- end }}
-            {{- if .Values.backups.enabled }}
+            {{- if $bucketUrl }}
+            # All generations share the prefix, so that an outdated generation waits, and does not restore outdated data.
+            - {{ print "--backup-url=" $bucketUrl | quote }}
+            - --backup-log-interval={{ include "quorate.logInterval" . | default "0" }}
+            {{- if $bucket.keySecret }}
+            - --backup-key-file=/bucket/key/key.txt
+            {{- end }}
+            {{- else if $hasBackupVolumes }}
             - --backup-dir=/backups/{{ $generation }}
+            {{- end }}
+            {{- if .Values.backups.enabled }}
             - --backup-interval={{ .Values.backups.interval }}
             - --backup-retention={{ int .Values.backups.retention }}
             {{- end }}
-            {{- with .Values.snapshot }}
+            {{- with default $bucketUrl .Values.snapshot }}
             - {{ printf "--initial-snapshot=%s" (eq . "upload" | ternary (printf "/var/lib/quorate/upload-%d.db" $generation) .) | quote }}
             {{- end }}
             {{- range $flag, $value := .Values.settings }}
@@ -139,6 +157,15 @@ spec:
             - {name: CHART_MEMBERS, value: {{ quote .Values.members }}}
             - {name: CHART_GENERATION, value: {{ quote $generation }}}
             - {name: CHART_SNAPSHOT, value: {{ quote .Values.snapshot }}}
+            {{- with $bucketUrl }}
+            - {name: CHART_BUCKET, value: {{ quote . }}}
+            # For the AWS SDK, which would otherwise fall back to the role of the node.
+            - {name: AWS_EC2_METADATA_DISABLED, value: "true"}
+            {{- end }}
+            {{- with $bucket.credentialsSecret }}
+            - {name: AWS_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_ACCESS_KEY_ID}}}
+            - {name: AWS_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY}}}
+            {{- end }}
             # For quoratectl and etcdctl.
             - {name: ETCDCTL_ENDPOINTS, value: "{{ $scheme }}://$(POD_NAME).{{ $domain }}:2379"}
             {{- if $tls.client }}
@@ -177,8 +204,14 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
-            {{- if .Values.backups.enabled }}
+            {{- if $hasBackupVolumes }}
             - {name: backups, mountPath: /backups}
+            {{- end }}
+            {{- if $bucket.caSecret }}
+            - {name: bucket-ca, mountPath: /bucket/ca, readOnly: true}
+            {{- end }}
+            {{- if $bucket.keySecret }}
+            - {name: bucket-key, mountPath: /bucket/key, readOnly: true}
             {{- end }}
             - {name: tmp, mountPath: /tmp}
             - {name: scripts, mountPath: /chart, readOnly: true}
@@ -195,11 +228,17 @@ spec:
             defaultMode: 288 # mode 440
             items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
         {{- end }}
+        {{- with $bucket.caSecret }}
+        - {name: bucket-ca, secret: {secretName: {{ quote . }}, defaultMode: 288, items: [{key: ca.crt, path: ca.crt}]}}
+        {{- end }}
+        {{- with $bucket.keySecret }}
+        - {name: bucket-key, secret: {secretName: {{ quote . }}, defaultMode: 288, items: [{key: key.txt, path: key.txt}]}}
+        {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
         {{- include "quorate.claim" .Values.storage | nindent 8 }}
-    {{- if .Values.backups.enabled }}
+    {{- if $hasBackupVolumes }}
     - metadata: {name: backups}
       spec:
         {{- include "quorate.claim" .Values.backups | nindent 8 }}
