@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -13,7 +14,8 @@ from pathlib import Path
 
 from kubernetes_clients import Endpoints, Gateway, Writers, encoded, hold_lock
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/operators/kubernetes.md").read_text()
+HERE = Path(__file__).resolve().parent
+PAGE = (HERE.parents[1] / "docs/operators/kubernetes.md").read_text()
 BLOCKS: dict[str, str] = dict(re.findall(r"<!-- dev/test/kubernetes: (.+?) -->\n```sh\n(.*?)```", PAGE, re.DOTALL))
 UPGRADE = 'helm upgrade quorate "$CHART" --reset-then-reuse-values'
 unused = set(BLOCKS)
@@ -326,8 +328,172 @@ def migrated() -> None:
     follow("uninstall")
 
 
+class Bucket:
+    """The life of a cluster whose backups are in SeaweedFS. That runs on the node, outside Kubernetes."""
+
+    address = "192.0.2.1"
+
+    def __init__(self) -> None:
+        self.server = subprocess.Popen([HERE / "s3-server", "s3"], stdout=subprocess.PIPE, text=True)
+        assert self.server.stdout
+        endpoint, access, secret = self.server.stdout.readline().split()
+        self.port = endpoint.rsplit(":", 1)[1]
+        Path("bucket.env").write_text(f"AWS_ACCESS_KEY_ID={access}\nAWS_SECRET_ACCESS_KEY={secret}\n")
+        run("age-keygen -o key.txt")
+        self.secrets = [secret, Path("key.txt").read_text().split()[-1]]
+        self.written: set[str] = set()
+        self.connect()
+
+    def connect(self) -> None:
+        command = [sys.executable, str(HERE / "kubernetes_relay.py"), self.address, self.port]
+        self.relay = subprocess.Popen(command, stdout=subprocess.PIPE)
+        assert self.relay.stdout and self.relay.stdout.readline(), "the relay has not started"
+
+    def disconnect(self) -> None:
+        self.relay.kill()
+        self.relay.wait()
+
+    def prepare(self, namespace: str) -> None:
+        """Creates the namespace with its Secrets, and the page's values with a prefix of the same name."""
+        self.namespace = namespace
+        enter(namespace)
+        follow("bucket secrets")
+        run("kubectl create secret generic bucket-ca --from-file=ca.crt=crt")
+        (values,) = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
+        values = values.replace("s3.example.com", self.address).replace("production", namespace)
+        Path("bucket.yaml").write_text(values + "    caSecret: bucket-ca\n")
+
+    def call(self, method: str, **request: object) -> str:
+        url = f"http://quorate.{self.namespace}.svc.cluster.local:2379/v3/kv/{method}"
+        return eventually(f"curl -fsS --max-time 20 {url} -d '{json.dumps(request)}'")
+
+    def write(self, name: str) -> None:
+        for key in (encoded(f"writes/{name}-{n}") for n in range(20)):
+            self.call("put", key=key, value=key)
+            self.written.add(key)
+
+    def assert_all_writes(self) -> None:
+        await_pods(3)
+        found = json.loads(self.call("range", key=encoded("writes/"), range_end=encoded("writes0"))).get("kvs", [])
+        assert {kv["key"]: kv["value"] for kv in found} == {key: key for key in self.written}, found
+
+    def metric(self, name: str, condition: str) -> str:
+        """Returns a script that passes if all pods export a metric, and the highest value is v in a condition."""
+        url = f"http://quorate-{{0,1,2}}.quorate-peers.{self.namespace}.svc.cluster.local:2381/metrics"
+        program = f'$1 == "{name}" {{ n++; if ($2 > v) v = $2 }} END {{ exit !(n == 3 && {condition}) }}'
+        return f"curl -fsS --max-time 20 {url} | awk -v v=0 '{program}'"
+
+    def await_archive(self) -> None:
+        eventually("kubectl exec quorate-0 -- /chart/backup verify")
+        eventually(self.metric("quorate_backup_log_unarchived_seconds", "v == 0"))
+
+    def lose_everything(self) -> None:
+        """Deletes the namespace and its volumes, and creates it anew. The members cannot upload while they stop."""
+        self.disconnect()
+        volumes = run("kubectl get pvc -o jsonpath={..volumeName}").split()
+        assert len(volumes) == 3, volumes
+        run(f"kubectl delete namespace {self.namespace} && kubectl delete pv {' '.join(volumes)}")
+        for volume in volumes:
+            shutil.rmtree(f"/var/lib/volumes/{volume}")
+        self.connect()
+        self.prepare(self.namespace)
+
+    def install(self) -> None:
+        with step("install with an empty bucket"):
+            self.prepare("bucket")
+            follow("install with a bucket")
+            assert_healthy(3)
+            follow("check the bucket", eventually)
+            run(self.metric("quorate_backup_overdue", "v == 0"))
+        self.write("first")
+
+    def survive_an_outage(self) -> None:
+        with step("write, and replace a pod and its volume, while the bucket is unreachable"):
+            self.disconnect()
+            self.write("outage")
+            eventually(self.metric("quorate_backup_log_unarchived_seconds", "v > 5"))
+            lose_data(1)
+            self.assert_all_writes()
+            logs = run("kubectl logs --tail=-1 -l app.kubernetes.io/name=quorate")
+            assert not any(secret in logs for secret in self.secrets), "a log has a secret"
+            self.connect()
+            self.await_archive()
+
+    def come_back(self) -> None:
+        with step("delete the namespace with all its volumes, and install again"):
+            self.write("last")
+            self.await_archive()
+            (span,) = json.loads(run("kubectl exec quorate-0 -- /chart/backup list -w json"))["spans"]
+            assert span["backups"] == 1 and span["firstRevision"] == 1, f"a full backup has some of the writes: {span}"
+            self.lose_everything()
+            follow("install with a bucket")
+            self.assert_all_writes()
+            assert_healthy(3)
+
+    def go_back(self) -> None:
+        with step("go back to a time"):
+            self.await_archive()
+            self.write("wanted")
+            self.await_archive()
+            time.sleep(2)  # the time has whole seconds
+            os.environ["TIME"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+            self.call("deleterange", key=encoded("writes/"), range_end=encoded("writes0"))
+            self.await_archive()
+            follow("restore a time")
+            follow("clear the snapshot")
+            self.assert_all_writes()
+        with step("wait with outdated values after a loss, and restore with the saved ones"):
+            self.write("later")
+            self.await_archive()
+            run("helm get values quorate -o yaml > saved.yaml")
+            self.lose_everything()
+            run('helm install quorate "$CHART" --values bucket.yaml')
+            eventually("kubectl logs quorate-0 | grep 'has another initial-cluster-token'")
+            follow("uninstall")
+            await_deletions()
+            run('helm install quorate "$CHART" --values saved.yaml --wait')
+            self.assert_all_writes()
+        follow("uninstall")
+
+    def move(self) -> None:
+        with step("move a running cluster to a bucket"):
+            self.written.clear()
+            self.prepare("moved")
+            follow("install")
+            self.write("volumes")
+            rejected(f"{UPGRADE} --values bucket.yaml", "Move a running cluster to a bucket")
+            follow("move to a bucket")
+            follow("check the bucket", eventually)
+            run("kubectl delete pvc backups-quorate-{0,1,2} --timeout=1m")  # waits while a pod uses one
+            rejected('helm upgrade quorate "$CHART" --set members=3', "would drop backups.bucket")
+            self.write("moved")
+            self.await_archive()
+        with step("install again with a wrong key, and then with the right one"):
+            self.lose_everything()
+            replace = "kubectl create secret generic quorate-key --dry-run=client -o yaml --from-file=key.txt={} | "
+            replace += "kubectl replace -f -"
+            run("age-keygen -o wrong.txt && " + replace.format("wrong.txt"))
+            run('helm install quorate "$CHART" --values bucket.yaml')
+            eventually("kubectl logs -l app.kubernetes.io/name=quorate | grep 'no key in /bucket/key/key.txt'")
+            rejected("kubectl wait --for=condition=Ready pod quorate-0 --timeout=15s", "timed out")
+            run(replace.format("key.txt") + " && kubectl delete pod --wait=false -l app.kubernetes.io/name=quorate")
+            self.assert_all_writes()
+        follow("uninstall")
+
+
+def bucket() -> None:
+    cluster = Bucket()
+    cluster.install()
+    cluster.survive_an_outage()
+    cluster.come_back()
+    cluster.go_back()
+    cluster.move()
+    cluster.disconnect()
+    cluster.server.terminate()
+
+
 def main(names: list[str]) -> None:
-    scenarios = {"migrated": migrated, "secured": secured}
+    scenarios = {"migrated": migrated, "secured": secured, "bucket": bucket}
     if not set(names) <= set(scenarios):
         sys.exit(f"kubernetes: the scenarios are {', '.join(scenarios)}")
     assert len(BLOCKS) == PAGE.count("```sh"), "each block of commands needs a name"
