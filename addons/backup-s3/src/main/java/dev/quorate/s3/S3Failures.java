@@ -53,6 +53,9 @@ final class S3Failures {
             return "cannot resolve the host name " + text;
         } else if (root instanceof CertPathBuilderException || outer.contains("PKIX path validation failed")) {
             return "the service's certificate is not trusted (" + text + "); name its CA with ca-file=PATH in the URL";
+        } else if (text.contains("Error writing request body")) {
+            return "the service closed the connection during the upload; check the credentials, their permissions"
+                    + " and the size limit of any proxy";
         } else if (text.contains("unrecognized SSL message")) {
             return "the service does not use TLS; check the scheme and port of the endpoint";
         }

@@ -24,7 +24,6 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -62,16 +61,17 @@ class FaultyServiceTest {
 
     @BeforeEach
     void setCredentials() {
-        Map.of(
-                        "aws.disableEc2Metadata", "true",
-                        "aws.accessKeyId", "hidden-id",
-                        "aws.secretAccessKey", "hidden-key",
-                        "aws.configFile", folder.resolve("none").toString(),
-                        "aws.sharedCredentialsFile", folder.resolve("none").toString())
-                .forEach((name, value) -> {
-                    System.setProperty(name, value);
-                    open.add(() -> System.clearProperty(name));
-                });
+        set("aws.disableEc2Metadata", "true");
+        set("aws.endpointUrl", "http://127.0.0.1:0"); // no default of the SDK leads off this machine
+        set("aws.accessKeyId", "hidden-id");
+        set("aws.secretAccessKey", "hidden-key");
+        set("aws.configFile", folder.resolve("none").toString());
+        set("aws.sharedCredentialsFile", folder.resolve("none").toString());
+    }
+
+    private void set(String property, String value) {
+        System.setProperty(property, value);
+        open.add(() -> System.clearProperty(property));
     }
 
     @AfterEach
@@ -90,8 +90,14 @@ class FaultyServiceTest {
         return response(200, "", "<ListBucketResult><Name>bucket</Name>" + content + "</ListBucketResult>");
     }
 
-    /** Starts a service that computes each response from the head of the request. */
     private ObjectStore store(UnaryOperator<String> script) throws IOException {
+        ObjectStore store = new S3Store(S3Url.parse("s3://bucket/p" + parameters + serve(script)), timeout);
+        open.add(store);
+        return store;
+    }
+
+    /** Starts a service that computes each response from the head of the request, and returns its port. */
+    private int serve(UnaryOperator<String> script) throws IOException {
         ServerSocket listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         listener.setReceiveBufferSize(64 << 10);
         open.add(listener);
@@ -99,7 +105,7 @@ class FaultyServiceTest {
                         () -> {
                             while (!listener.isClosed()) {
                                 try {
-                                    serve(listener.accept(), script);
+                                    answer(listener.accept(), script);
                                 } catch (IOException | UncheckedIOException e) {
                                     // The client has given up, or the test is over.
                                 }
@@ -107,12 +113,10 @@ class FaultyServiceTest {
                         },
                         "service")
                 .start();
-        ObjectStore store = new S3Store(S3Url.parse("s3://bucket/p" + parameters + listener.getLocalPort()), timeout);
-        open.add(store);
-        return store;
+        return listener.getLocalPort();
     }
 
-    private void serve(Socket socket, UnaryOperator<String> script) throws IOException {
+    private void answer(Socket socket, UnaryOperator<String> script) throws IOException {
         open.add(socket);
         BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
         String head =
@@ -279,6 +283,34 @@ class FaultyServiceTest {
                 .withMessageContainingAll("not trusted", "ca-file=");
         parameters = "?ca-file=" + ca + "&endpoint=https://127.0.0.1:";
         assertThat(store(head -> listing("")).list("", "", "").items()).isEmpty();
+    }
+
+    @Test
+    void assumesTheRoleOfAPodOrSaysWhyNot() throws IOException {
+        String granted = """
+                <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+                <AccessKeyId>role-id</AccessKeyId><SecretAccessKey>k</SecretAccessKey><SessionToken>t</SessionToken>
+                <Expiration>2999-01-01T00:00:00Z</Expiration></Credentials>
+                <AssumedRoleUser><Arn>arn:aws:sts::1:assumed-role/backup/s</Arn></AssumedRoleUser>
+                </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""";
+        String denied =
+                "<ErrorResponse><Error><Code>AccessDenied</Code><Message>no trust</Message></Error></ErrorResponse>";
+        System.clearProperty("aws.accessKeyId");
+        set("aws.region", "us-east-1");
+        set("aws.roleArn", "arn:aws:iam::1:role/backup");
+        set(
+                "aws.webIdentityTokenFile",
+                Files.writeString(folder.resolve("token"), "hidden-token").toString());
+
+        set("aws.endpointUrlSts", "http://127.0.0.1:" + serve(head -> response(200, "", granted)));
+        store(head -> listing("")).list("", "", "");
+        assertThat(requests).last().asString().contains("Credential=role-id/");
+
+        set("aws.endpointUrlSts", "http://127.0.0.1:" + serve(head -> response(403, "", denied)));
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .withMessageContaining("credentials of the role: no trust")
+                .withMessageNotContainingAny("hidden", "Provider");
     }
 
     @Test
