@@ -112,7 +112,7 @@ final class LogArchiver {
         if (unarchivedMillis() < Math.max(LATE_MILLIS_MIN, 3 * interval.toMillis())) {
             return Optional.empty();
         }
-        String cause = chained ? "the uploads are slower than the writes" : "the archive waits for a full backup";
+        String cause = chained ? "the uploads hang, or are too slow" : "the archive waits for a full backup";
         String error = chained || backupFailure.isEmpty() ? failure : backupFailure;
         return Optional.of(ProblemCode.BACKUP_LOG.of("the writes since " + Instant.ofEpochMilli(oldestMillis())
                 + " cannot be restored from " + catalog.store.locate("") + ": " + (error.isEmpty() ? cause : error)));
