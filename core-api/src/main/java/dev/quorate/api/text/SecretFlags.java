@@ -16,6 +16,9 @@ public final class SecretFlags {
     private static final Pattern SECRET =
             Pattern.compile("--?(discovery(-password|-user|-token|-proxy)?|initial-cluster-token)");
 
+    /** These take no secret. But the command line is logged before a misplaced credential or key is refused. */
+    private static final Pattern BACKUP = Pattern.compile("--?(backup-(url|dir|key-file)|initial-snapshot)");
+
     private static final String HIDDEN = "***";
 
     private SecretFlags() {}
@@ -25,15 +28,23 @@ public final class SecretFlags {
         List<String> shown = new ArrayList<>(arguments);
         for (int i = 0; i < arguments.size(); i++) {
             String[] flag = shown.get(i).split("=", 2);
-            if (!SECRET.matcher(flag[0]).matches()) {
-                continue;
-            }
             if (flag.length == 2) {
-                shown.set(i, flag[0] + "=" + HIDDEN);
+                shown.set(i, flag[0] + "=" + redact(flag[0], flag[1]));
             } else if (i + 1 < arguments.size()) {
-                shown.set(i + 1, HIDDEN);
+                shown.set(i + 1, redact(flag[0], arguments.get(i + 1)));
             }
         }
         return shown;
+    }
+
+    private static String redact(String flag, String value) {
+        if (SECRET.matcher(flag).matches()) {
+            return HIDDEN;
+        } else if (!BACKUP.matcher(flag).matches()) {
+            return value;
+        }
+        return value.contains("@") || value.contains("AGE-SECRET-KEY-")
+                ? HIDDEN
+                : value.replaceFirst("(?s)([?&]).*", "$1" + HIDDEN);
     }
 }
