@@ -137,6 +137,32 @@ class WalHistoryTest {
         assertThat(served).isGreaterThan(200);
     }
 
+    private long durableIndex() {
+        return wal.reader().orElseThrow().durableIndex();
+    }
+
+    private long durableIndexAfterReopen() {
+        wal.close();
+        wal = Wal.open(options(), Wal.read(folder).orElseThrow());
+        return durableIndex();
+    }
+
+    @Test
+    void knowsItsLastDurableEntry() {
+        assertThat(List.of(durableIndex(), durableIndexAfterReopen())).containsOnly(0L);
+        append(1, 10);
+        assertThat(List.of(durableIndex(), durableIndexAfterReopen())).containsOnly(10L);
+        wal.append(List.of(), new HardState(++term, 0, 0));
+        assertThat(durableIndex()).isEqualTo(10);
+        append(5, 2);
+        assertThat(List.of(durableIndex(), durableIndexAfterReopen())).containsOnly(6L);
+        committed = 20;
+        wal.install(new Snapshot(new SnapshotMark(20, ++term, ConfState.EMPTY), Bytes.EMPTY));
+        assertThat(List.of(durableIndex(), durableIndexAfterReopen())).containsOnly(20L);
+        append(21, 1);
+        assertThat(durableIndex()).isEqualTo(21);
+    }
+
     @Test
     void reportsADamagedEntry() throws IOException {
         append(1, 200);

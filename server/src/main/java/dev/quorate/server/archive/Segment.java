@@ -80,7 +80,12 @@ public record Segment(long history, LogLink previous, List<LogMark> marks, List<
         List<Entry> entries = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
-                case 1, 2, 3, 4, 5 -> header[in.field()] = in.varint();
+                case 1, 2, 3, 4, 5 -> {
+                    if (!entries.isEmpty()) {
+                        throw new MalformedProtoException("its header follows an entry");
+                    }
+                    header[in.field()] = in.varint();
+                }
                 case 6 -> marks.add(decodeMark(in.message()));
                 case 7 -> entries.add(decodeEntry(in.message(), header[3] + 1 + entries.size()));
                 default -> in.skip();
@@ -92,7 +97,11 @@ public record Segment(long history, LogLink previous, List<LogMark> marks, List<
         if (marks.isEmpty() || entries.isEmpty()) {
             throw new MalformedProtoException("it is incomplete");
         }
-        return new Segment(header[2], new LogLink(header[3], header[4], header[5]), marks, entries);
+        Segment segment = new Segment(header[2], new LogLink(header[3], header[4], header[5]), marks, entries);
+        if (marks.stream().anyMatch(mark -> mark.index() > segment.lastIndex())) {
+            throw new MalformedProtoException("it has a mark after its last entry");
+        }
+        return segment;
     }
 
     private static LogMark decodeMark(ProtoReader in) {

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -44,11 +45,17 @@ public final class BackupBucket implements BackupStore {
 
     private final ObjectStore objects;
     private final @Nullable Encryption keys;
+    private final LongSupplier random;
 
     /** @param keys null to write without encryption */
     public BackupBucket(ObjectStore objects, @Nullable Encryption keys) {
+        this(objects, keys, () -> new SecureRandom().nextLong());
+    }
+
+    BackupBucket(ObjectStore objects, @Nullable Encryption keys, LongSupplier random) {
         this.objects = objects;
         this.keys = keys;
+        this.random = random;
     }
 
     /** Uses no network. Throws {@link IllegalArgumentException} if the URL or the key file is invalid. */
@@ -122,9 +129,9 @@ public final class BackupBucket implements BackupStore {
             objects.put(wanted, content);
             return wanted;
         }
-        String random = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+        String unique = HexFormat.of().toHexDigits(random.getAsLong());
         String name =
-                wanted.replaceFirst("\\.db$", "-" + random + ".db") + COMPRESSED + (keys == null ? "" : ENCRYPTED);
+                wanted.replaceFirst("\\.db$", "-" + unique + ".db") + COMPRESSED + (keys == null ? "" : ENCRYPTED);
         objects.put(name, out -> {
             OutputStream open = new LeftOpen(out);
             FastGzip compressed = new FastGzip(keys == null ? open : keys.encrypt(open));

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -140,6 +141,10 @@ public final class BackupCatalog {
 
     /** Returns the records whose backups are missing. */
     List<KnownSnapshot> listMissing() throws IOException {
+        return records(missing());
+    }
+
+    private List<Entry> missing() throws IOException {
         Set<String> names = store.list().stream().map(Item::name).collect(Collectors.toCollection(TreeSet::new));
         List<Entry> missing = new ArrayList<>();
         for (String name : names) {
@@ -147,7 +152,7 @@ public final class BackupCatalog {
                 missing.add(entry(new Item(BackupName.withoutRecord(name), 0, 0)));
             }
         }
-        return records(missing);
+        return missing;
     }
 
     static List<KnownSnapshot> records(List<Entry> entries) {
@@ -299,14 +304,11 @@ public final class BackupCatalog {
         store.delete(BackupName.recordOf(name));
     }
 
-    /** Deletes the records of a history whose backups a person or an earlier release has removed. */
-    void deleteUnusedRecords(long historyId) throws IOException {
-        Set<String> names = store.list().stream().map(Item::name).collect(Collectors.toSet());
-        for (String name : names) {
-            String backup = BackupName.withoutRecord(name);
-            KnownSnapshot known = names.contains(backup) ? null : entry(new Item(backup, 0, 0)).known;
-            if (known != null && known.historyId() == historyId) {
-                store.delete(name);
+    /** Deletes records whose backups are gone: a person has removed them, or a deletion has failed halfway. */
+    void deleteUnusedRecords(Predicate<KnownSnapshot> own) throws IOException {
+        for (Entry missing : missing()) {
+            if (missing.known != null && own.test(missing.known)) {
+                store.delete(BackupName.recordOf(missing.name()));
             }
         }
     }

@@ -131,6 +131,9 @@ public final class BackupHistories {
         long id = choose(
                 history, span -> span.first.millis() <= millis, "a backup up to " + Instant.ofEpochMilli(millis), true);
         Entry base = lastBackup(id, backup -> backup.mark().millis() <= millis);
+        if (history == null) {
+            requireNoSuccessorAt(id, millis);
+        }
         if (base.equals(latestOf(id))) {
             requireNoLaterBackup(base, millis);
         }
@@ -149,8 +152,35 @@ public final class BackupHistories {
                 span -> span.first.revision() <= revision && revision <= span.last.revision(),
                 "the revision " + revision + ", which is not archived, or was skipped by a recovery",
                 false);
-        Entry base = lastBackup(id, backup -> backup.mark().revision() <= revision);
+        Entry base = lastBackup(
+                id,
+                backup -> backup.isBase()
+                        ? backup.mark().revision() <= revision
+                        : backup.mark().revision() == revision);
         return RestorePoint.atRevision(catalog, base, logOf(base), revision);
+    }
+
+    /** The last backup of a history may stay for its lost writes, while the retention deletes those of later ones. */
+    private void requireNoSuccessorAt(long id, long millis) {
+        boolean ended = spansOf(id).stream().allMatch(span -> span.last.millis() < millis);
+        for (Span span : ended ? spans : List.<Span>of()) {
+            BackupOrigin origin = originOf(span.history);
+            BackupHistory later = origin.history();
+            boolean descends = later.forks().containsKey(id)
+                    && origin.owner().matches(originOf(id).owner());
+            // Only its own records tell when a history began.
+            boolean unknown = later.forks().keySet().stream()
+                    .dropWhile(ancestor -> ancestor != id)
+                    .anyMatch(ancestor -> ancestor != 0 && spansOf(ancestor).isEmpty());
+            if ((later.millis() <= millis || unknown) && (descends || succeeds(span.history, id))) {
+                throw new SnapshotException(
+                        catalog.store.locate("") + " has no backup of the history that the cluster may have had at "
+                                + Instant.ofEpochMilli(millis) + ". The last state before that is --history="
+                                + Long.toHexString(id) + " --rev="
+                                + latestOf(id).latest().revision(),
+                        null);
+            }
+        }
     }
 
     /** A backup that is missing, or whose record cannot be read, may be the one that was asked for. */
@@ -174,6 +204,10 @@ public final class BackupHistories {
 
     private static long historyOf(Entry backup) {
         return BackupRetention.idOf(backup);
+    }
+
+    private BackupOrigin originOf(long history) {
+        return Objects.requireNonNull(latestOf(history).origin());
     }
 
     private Entry latestOf(long history) {

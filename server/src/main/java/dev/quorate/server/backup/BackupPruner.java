@@ -64,7 +64,7 @@ final class BackupPruner {
                 .toList()) {
             segments.addAll(retention.expired(catalog.log(history, 0), remaining));
         }
-        delete(segments, plan.expired(), retention.history().id());
+        delete(segments, plan.expired(), retention);
         return plan;
     }
 
@@ -134,7 +134,7 @@ final class BackupPruner {
     }
 
     /** A location may be immutable on purpose, so a refusal does not fail the backup. */
-    private void delete(List<SegmentName> segments, List<Entry> expired, long historyId) {
+    private void delete(List<SegmentName> segments, List<Entry> expired, BackupRetention retention) {
         IOException refusal = null;
         try { // first, because only the record of a backup shows whose they are
             for (SegmentName segment : segments) {
@@ -143,15 +143,18 @@ final class BackupPruner {
         } catch (IOException e) {
             refusal = e;
         }
+        boolean logStays = refusal != null;
         for (Entry backup : expired) {
             try {
-                catalog.delete(backup.name());
+                if (!logStays || retention.isOfHistory(backup)) {
+                    catalog.delete(backup.name());
+                }
             } catch (IOException e) {
                 refusal = e;
             }
         }
         try {
-            catalog.deleteUnusedRecords(historyId);
+            catalog.deleteUnusedRecords(retention::isOfLog);
         } catch (IOException e) {
             refusal = e;
         }

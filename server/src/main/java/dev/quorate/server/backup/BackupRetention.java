@@ -80,12 +80,19 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
     }
 
     private boolean isOwn(Entry backup, List<Entry> all) {
-        BackupOrigin origin = Objects.requireNonNull(backup.origin());
-        return origin.scheduled()
+        return Objects.requireNonNull(backup.origin()).scheduled()
+                && isOfLog(backup.latest())
                 && (isOfHistory(backup)
-                        || (history.inherits(idOf(backup), backup.latest().position())
-                                && origin.owner().matches(owner)
-                                && all.stream().noneMatch(other -> idOf(other) == idOf(backup) && isSince(other))));
+                        || all.stream().noneMatch(other -> idOf(other) == idOf(backup) && isSince(other)));
+    }
+
+    /** Returns whether a record is of this history, or of an ancestor with this token and these addresses. */
+    boolean isOfLog(KnownSnapshot known) {
+        BackupOrigin origin = known.origin();
+        return origin != null
+                && (known.historyId() == history.id()
+                        || (history.inherits(known.historyId(), known.position())
+                                && origin.owner().matches(owner)));
     }
 
     /** Returns whether another history wrote a backup after this one began. An idle log shows that only by the time. */
@@ -136,7 +143,7 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
                                 && !lost.test(known(old).revision())));
     }
 
-    private boolean isOfHistory(Entry backup) {
+    boolean isOfHistory(Entry backup) {
         return idOf(backup) == history.id();
     }
 

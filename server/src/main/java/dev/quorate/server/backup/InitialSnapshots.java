@@ -258,10 +258,10 @@ public final class InitialSnapshots {
             catalog.verify(backup);
         } catch (RuntimeException e) {
             throw notIntact(path, e, MOVE_AWAY);
-        } catch (IOException e) { // an outage, a wrong key and damage all end a download
+        } catch (IOException e) {
             throw new SnapshotException(
                     "no cluster is bootstrapped, since " + path + " cannot be read: " + FailureText.of(e)
-                            + ". Only if it is damaged: " + MOVE_AWAY.substring(2),
+                            + RestorePoint.IF_DAMAGED,
                     e);
         }
         if (backup.tip() != null) {

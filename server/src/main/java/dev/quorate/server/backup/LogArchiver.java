@@ -56,10 +56,10 @@ final class LogArchiver {
     private final Executor worker;
 
     // All guarded by this.
-    private final List<LogMark> marks = new ArrayList<>(); // of the entries that are not archived yet
+    private final List<Noted> marks = new ArrayList<>(); // of the entries that are not archived yet
     private @Nullable End end; // null until this leader has read its location
     private boolean chained; // whether the location has a full backup, and all entries from it to the end
-    private long brokenMillis; // since when it does not
+    private long brokenNanos; // since when it does not
     private boolean leading;
     private boolean closed;
     private long dueNanos;
@@ -73,6 +73,9 @@ final class LogArchiver {
      * @param mark the last one up to that entry
      */
     private record End(long history, long index, long hash, LogMark mark) {}
+
+    /** The age of a mark does not depend on the wall clock, which may be set back. */
+    private record Noted(LogMark mark, long nanos) {}
 
     LogArchiver(
             BackupCatalog catalog,
@@ -98,13 +101,16 @@ final class LogArchiver {
 
     private synchronized long unarchivedMillis() {
         boolean complete = !leading || (chained && marks.isEmpty());
-        return complete ? 0 : Math.max(0, clock.wallMillis() - oldestMillis());
+        long oldest = oldestNanos();
+        return complete ? 0 : TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - oldest);
     }
 
-    private long oldestMillis() {
-        return !chained
-                ? brokenMillis
-                : marks.isEmpty() ? clock.wallMillis() : marks.get(0).millis();
+    private long oldestNanos() {
+        return !chained ? brokenNanos : marks.isEmpty() ? clock.monotonicNanos() : marks.get(0).nanos;
+    }
+
+    private Instant unarchivedSince() {
+        return Instant.ofEpochMilli(clock.wallMillis() - unarchivedMillis());
     }
 
     /** Returns the problem, if there is one. A failure of the full backup explains it too. */
@@ -114,7 +120,7 @@ final class LogArchiver {
         }
         String cause = chained ? "the uploads hang, or are too slow" : "the archive waits for a full backup";
         String error = chained || backupFailure.isEmpty() ? failure : backupFailure;
-        return Optional.of(ProblemCode.BACKUP_LOG.of("the writes since " + Instant.ofEpochMilli(oldestMillis())
+        return Optional.of(ProblemCode.BACKUP_LOG.of("the writes since " + unarchivedSince()
                 + " cannot be restored from " + catalog.store.locate("") + ": " + (error.isEmpty() ? cause : error)));
     }
 
@@ -177,7 +183,7 @@ final class LogArchiver {
         if (isOfAnotherLog(link)) {
             LOG.warn(
                     "a clone of this cluster, or this cluster before a rollback of its volumes, has archived other entries");
-            restart(exchange.beginAnew(BackupCatalog.records(backups), clock.wallMillis()));
+            restart(exchange.beginAnew(BackupCatalog.records(catalog.list()), clock.wallMillis()));
             return;
         }
         if (!log.isEmpty() && log.get(log.size() - 1).last() > link.index()) {
@@ -235,10 +241,10 @@ final class LogArchiver {
 
     private synchronized void continueAt(End next, boolean restorable) {
         if (leading) {
-            brokenMillis = oldestMillis();
+            brokenNanos = oldestNanos();
             chained = restorable;
             end = next;
-            marks.removeIf(mark -> mark.index() <= next.index);
+            marks.removeIf(noted -> noted.mark.index() <= next.index);
         }
     }
 
@@ -250,7 +256,7 @@ final class LogArchiver {
             leading = true;
             end = null;
             chained = false;
-            brokenMillis = clock.wallMillis();
+            brokenNanos = clock.monotonicNanos();
             marks.clear();
         }
         if (leader) {
@@ -265,12 +271,12 @@ final class LogArchiver {
 
     private void addMark() {
         LogMark mark = source.mark();
-        long known = !marks.isEmpty() ? marks.get(marks.size() - 1).index() : end == null ? -1 : end.mark.index();
+        long known = !marks.isEmpty() ? marks.get(marks.size() - 1).mark.index() : end == null ? -1 : end.mark.index();
         if (mark.index() > known && (end == null || mark.index() >= end.index)) {
-            marks.add(mark);
+            marks.add(new Noted(mark, clock.monotonicNanos()));
         }
         if (marks.size() > MARKS_MAX) { // during an outage, the times become less precise
-            List<LogMark> half = IntStream.rangeClosed(0, MARKS_MAX / 2)
+            List<Noted> half = IntStream.rangeClosed(0, MARKS_MAX / 2)
                     .mapToObj(i -> marks.get(2 * i))
                     .toList();
             marks.clear();
@@ -282,7 +288,7 @@ final class LogArchiver {
         if (closed || end == null || marks.isEmpty() || !upload.isDone()) {
             return false;
         }
-        long last = marks.get(marks.size() - 1).index();
+        long last = marks.get(marks.size() - 1).mark.index();
         upload = CompletableFuture.runAsync(() -> uploadUpTo(last), worker);
         return true;
     }
@@ -318,7 +324,7 @@ final class LogArchiver {
         long last = from.index + slice.entries().size();
         List<LogMark> included = new ArrayList<>(List.of(from.mark));
         synchronized (this) {
-            marks.stream().filter(mark -> mark.index() <= last).forEach(included::add);
+            marks.stream().map(Noted::mark).filter(mark -> mark.index() <= last).forEach(included::add);
         }
         long hash = from.hash == 0 ? hashOf(from.index) : from.hash;
         Segment segment = new Segment(
@@ -335,7 +341,7 @@ final class LogArchiver {
         synchronized (this) {
             if (end != null && end.history == from.history && end.index >= from.index && end.index < last) {
                 end = next;
-                marks.removeIf(mark -> mark.index() <= last);
+                marks.removeIf(noted -> noted.mark.index() <= last);
             }
         }
     }
@@ -365,7 +371,7 @@ final class LogArchiver {
         synchronized (this) {
             if (!closed && leading && (!chained || !marks.isEmpty())) {
                 LOG.atWarn()
-                        .addKeyValue("since", Instant.ofEpochMilli(oldestMillis()))
+                        .addKeyValue("since", unarchivedSince())
                         .log("stopping with writes that are not archived; the next leader continues");
             }
             closed = true;

@@ -14,6 +14,7 @@ import dev.quorate.server.archive.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class RestorePoint {
+    /** An outage, a wrong key and damage all end a download. */
+    static final String IF_DAMAGED = ". Only if it is damaged, move it away, with its record, to restore an older"
+            + " backup. That loses the later writes, unless the log is archived";
+
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
     private final BackupCatalog catalog;
@@ -78,11 +83,17 @@ public final class RestorePoint {
         if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < historyEnd) {
             throw all.gap(log);
         }
-        long index = base.index();
+        // A new leader may not know the last mark of its predecessor, so its first segment need not repeat that.
+        int before = -1;
+        for (int i = 0; i < at; i++) {
+            before = before < 0 || chain.get(i).millis() >= chain.get(before).millis() ? i : before;
+        }
+        long index = before < 0
+                ? base.index()
+                : Math.max(base.index(), all.read(before).lastMark().index());
         // The marks of a later leader may be earlier, so the first mark after the time ends the search.
-        for (LogMark mark : chain.isEmpty()
-                ? List.<LogMark>of()
-                : all.read(Math.min(at, chain.size() - 1)).marks()) {
+        for (LogMark mark :
+                at == chain.size() ? List.<LogMark>of() : all.read(at).marks()) {
             if (mark.millis() > millis && mark.index() > base.index()) {
                 break;
             }
@@ -126,7 +137,8 @@ public final class RestorePoint {
         try {
             DurableFiles.write(file, out -> catalog.copy(base, out, progress));
         } catch (IOException e) {
-            throw new SnapshotException("cannot copy " + backup() + " to " + file + ": " + FailureText.of(e), e);
+            throw new SnapshotException(
+                    "cannot copy " + backup() + " to " + file + ": " + FailureText.of(e) + IF_DAMAGED, e);
         }
     }
 
@@ -144,7 +156,7 @@ public final class RestorePoint {
             catalog.verify(base);
             return catalog.open(base.name(), false);
         } catch (IOException | SnapshotException e) {
-            throw new SnapshotException("cannot restore " + backup() + ": " + FailureText.of(e), e);
+            throw new SnapshotException("cannot restore " + backup() + ": " + FailureText.of(e) + IF_DAMAGED, e);
         }
     }
 
@@ -237,7 +249,10 @@ public final class RestorePoint {
     }
 
     private String remedy(int usable, @Nullable SegmentName later) {
-        SegmentName last = usable == 0 ? null : chain.get(usable - 1);
+        SegmentName last = chain.stream()
+                .limit(usable)
+                .max(Comparator.comparingLong(SegmentName::revision))
+                .orElse(null);
         boolean marked = last != null && last.revision() > start().revision();
         long revision = marked ? last.revision() : start().revision();
         return ". The last state before that has the revision " + revision + ", of "

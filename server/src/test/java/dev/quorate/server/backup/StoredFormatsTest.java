@@ -4,6 +4,12 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.server.archive.LogLink;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.Segment;
+import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
 import dev.quorate.server.node.Position;
 import java.io.IOException;
@@ -16,11 +22,23 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Format 1 of a backup's record and of {@code member/history}. These bytes must stay readable. */
+/**
+ * Format 1 of a backup's record, of a segment of the log, and of {@code member/history}. These bytes must stay
+ * readable.
+ */
 class StoredFormatsTest {
     private static final BackupOwner OWNER = BackupOwner.of("token", List.of("http://a:2380"));
     private static final BackupHistory HISTORY =
             new BackupHistory(3, 4, 5, Map.of(1L, new Position(6, 7)), Map.of(2L, new Position(8, 9)));
+
+    static final Segment SEGMENT = new Segment(
+            3,
+            new LogLink(12, 11, 16),
+            List.of(new LogMark(12, 10, 15), new LogMark(15, 11, 17)),
+            List.of(
+                    new Entry(12, 13, EntryType.NORMAL, Bytes.EMPTY),
+                    new Entry(12, 14, EntryType.NORMAL, Bytes.utf8("put")),
+                    new Entry(12, 15, EntryType.CONF_CHANGE, Bytes.utf8("add"))));
 
     @TempDir
     Path folder;
@@ -39,6 +57,27 @@ class StoredFormatsTest {
                         BackupCatalog.beside(backup, new TextSnapshots()).list()))
                 .containsExactly(new KnownSnapshot(
                         backup.toString(), Kind.BACKUP, content, new BackupOrigin(HISTORY, OWNER, 15, true)));
+    }
+
+    @Test
+    void readsASegmentThatContinuesARecordWithTheHashOfItsEntry() throws IOException {
+        Path backup = Files.createFile(folder.resolve("backup-2026-05-01T06-00-00Z.db"));
+        Files.write(
+                folder.resolve(".backup-2026-05-01T06-00-00Z.db.record"),
+                Base64.getDecoder()
+                        .decode(
+                                "EAIYCiANIA4oDTALOAxAAUoEaGFzaFI4ChYIAxAFKAQaBggBEAYYByIGCAIQCBgJEJDKobntgN7L7gEgDygBMBAaDWh0dHA6Ly9hOjIzODA41lwu"));
+        String name = "archive/0000000000000003-000000000000000015-13-12-11-17.log";
+        Files.createDirectory(folder.resolve("archive"));
+        Files.write(
+                folder.resolve(name),
+                Base64.getDecoder().decode("CAEQAxgMIAsoEDIGCAwQChgPMgYIDxALGBE6AggMOgcIDBoDcHV0OgkIDBABGgNhZGRs6X7P"));
+        BackupCatalog catalog = BackupCatalog.beside(backup, new TextSnapshots());
+        SegmentName parsed = new SegmentName(name, 3, 15, 13, 12, 11, 17);
+        assertThat(catalog.log(3, 12)).containsExactly(parsed);
+        assertThat(catalog.read(parsed)).isEqualTo(SEGMENT);
+        assertThat(catalog.list().get(0).link()).isEqualTo(SEGMENT.previous());
+        assertThat(SEGMENT.link(14).hash()).isEqualTo(0x373cb2c6d4fe2778L);
     }
 
     @Test

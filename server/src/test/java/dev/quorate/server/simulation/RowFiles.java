@@ -9,6 +9,7 @@ import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -26,9 +27,9 @@ import java.util.zip.CRC32;
 
 /**
  * Simple snapshot format: all rows in sequence, followed by a checksum. It has the same content as a bbolt file, but no
- * pages.
+ * pages. A backup adds its SHA-256.
  */
-final class RowFiles implements SnapshotFormat {
+public final class RowFiles implements SnapshotFormat {
     private record Row(Bytes key, Bytes value) {}
 
     @Override
@@ -97,24 +98,32 @@ final class RowFiles implements SnapshotFormat {
                 }
                 buckets.put(name, rows);
             }
-            if (in.readLong() != sum(encoded, encoded.length - Long.BYTES)) {
+            int size = encoded.length - in.available() + Long.BYTES;
+            if (in.readLong() != sum(encoded, size - Long.BYTES)) {
                 throw new SnapshotException("checksum mismatch", null);
             }
-        } catch (IOException e) {
+            return new File(Bytes.wrap(encoded, 0, size), Bytes.wrap(in.readAllBytes()), buckets);
+        } catch (IOException | IllegalArgumentException e) { // a length may be negative
             throw new SnapshotException("the file is truncated", e);
         }
-        return new File(encoded.length, buckets);
     }
 
-    private record File(long sizeBytes, Map<String, List<Row>> rows) implements SnapshotFile {
+    private record File(Bytes content, Bytes hash, Map<String, List<Row>> rows) implements SnapshotFile {
+        @Override
+        public long sizeBytes() {
+            return content.length();
+        }
+
         @Override
         public boolean hasHash() {
-            return false;
+            return !hash.isEmpty();
         }
 
         @Override
         public void verifyHash() {
-            throw new IllegalStateException("the format has no hash");
+            if (!hash.equals(Bytes.wrap(VerifiedSnapshots.sha256().digest(content.toArray())))) {
+                throw new SnapshotException("hash mismatch", null);
+            }
         }
 
         @Override

@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.model.SnapshotResponse;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.storage.StorageReader;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.LogReader;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.LogSource;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.node.Position;
+import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.server.transfer.SnapshotView;
+import dev.quorate.server.transfer.VerifiedSnapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** One process of a member in the {@link ArchiveModel}, with the real schedule and archiver. */
+final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Clock, PeerCalls {
+    final Cluster cluster;
+    final long id;
+    final ArchiveLocation location;
+    final HistoryFile history = new HistoryFile(null);
+    final CountedMetrics metrics = new CountedMetrics();
+    final BackupSchedule schedule;
+    boolean killed;
+    long applied;
+    long durable;
+    long dropped; // the WAL begins after this entry
+    long slowDiskUntil;
+    long cutOffUntil; // from its peers, but not from the location
+    long deposedUntil; // it still acts as the leader
+    long leaderSince;
+    long clockErrorMillis;
+    private final ArchiveModel world;
+    private @Nullable Handler handler;
+
+    /** The members of one log. */
+    static final class Cluster {
+        final ArchiveLog log;
+        final List<ArchiveMember> members = new ArrayList<>();
+        int leader;
+
+        Cluster(ArchiveLog log) {
+            this.log = log;
+        }
+
+        ArchiveMember leader() {
+            return members.get(leader);
+        }
+
+        void kill() {
+            members.forEach(member -> member.killed = true);
+        }
+    }
+
+    /** Starts a process in a place of the cluster, and kills the one that was there. */
+    ArchiveMember(ArchiveModel world, Cluster cluster, int place, long id, BackupHistory stored, long dropped) {
+        this.world = world;
+        this.cluster = cluster;
+        this.id = id;
+        this.dropped = dropped;
+        applied = cluster.log.lastIndex();
+        durable = applied;
+        location = world.locations.get(place % world.locations.size());
+        history.set(stored);
+        schedule = new BackupSchedule(
+                BackupConfig.DEFAULTS
+                        .withInterval(world.interval)
+                        .withRetention(world.retention)
+                        .withLogInterval(ArchiveModel.LOG_INTERVAL),
+                this,
+                location.openFor(this),
+                new HistoryExchange(history, this, this, Runnable::run, world.random::nextLong),
+                this,
+                new BackupSchedule.Platform(this, metrics, world.turns, 300_000_000));
+        if (place < cluster.members.size()) {
+            cluster.members.set(place, this).killed = true;
+        } else {
+            cluster.members.add(this);
+        }
+    }
+
+    boolean isConnected() {
+        return !killed && world.nowMillis >= cutOffUntil;
+    }
+
+    /** Applies the committed entries. Its disk may lag behind. */
+    void catchUp() {
+        applied = isConnected() ? cluster.log.lastIndex() : applied;
+        durable = world.nowMillis < slowDiskUntil ? Math.min(applied, durable + world.random.nextInt(3)) : applied;
+    }
+
+    @Override
+    public long memberId() {
+        return id;
+    }
+
+    @Override
+    public long clusterId() {
+        return 1;
+    }
+
+    @Override
+    public boolean hasSkipped(long revision) {
+        return world.skipped.stream().anyMatch(range -> range.test(revision));
+    }
+
+    @Override
+    public long leaderId() {
+        return isConnected() ? cluster.leader().id : !killed && world.nowMillis < deposedUntil ? id : 0;
+    }
+
+    @Override
+    public Position position() {
+        if (!isConnected()) {
+            throw new IllegalStateException("request timed out");
+        }
+        applied = cluster.log.lastIndex();
+        return new Position(cluster.log.term, applied);
+    }
+
+    @Override
+    public BackupOwner owner() {
+        return ArchiveModel.OWNER;
+    }
+
+    @Override
+    public List<Long> otherMembers() {
+        return cluster.members.stream()
+                .map(member -> member.id)
+                .filter(other -> other != id)
+                .toList();
+    }
+
+    @Override
+    public SnapshotStream snapshot() {
+        StorageReader rows = cluster.log.at(applied).rows();
+        byte[] image;
+        try (InputStream in = ArchiveModel.FORMAT.image(rows, Buckets.ALL).content()) {
+            image = in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Iterator<SnapshotResponse> chunks = List.of(
+                        new SnapshotResponse(0, Bytes.wrap(image), ""),
+                        new SnapshotResponse(
+                                0, Bytes.wrap(VerifiedSnapshots.sha256().digest(image)), ""))
+                .iterator();
+        return new SnapshotView() {
+            @Override
+            public StorageReader rows() {
+                return rows;
+            }
+
+            @Override
+            public @Nullable SnapshotResponse next() {
+                return chunks.hasNext() ? chunks.next() : null;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public LogReader reader() {
+        return this;
+    }
+
+    @Override
+    public LogMark mark() {
+        return new LogMark(applied, cluster.log.at(applied).revision(), wallMillis());
+    }
+
+    /** Short slices take the place of large entries. */
+    @Override
+    public Optional<Slice> read(long first, long committed, long bytesMax) {
+        world.require(first <= committed && committed <= durable, "the archive reads only durable entries", committed);
+        if (first <= dropped) {
+            return Optional.empty();
+        }
+        List<Entry> entries = LongStream.rangeClosed(first, Math.min(committed, first + world.sliceEntries - 1))
+                .mapToObj(index -> cluster.log.at(index).entry())
+                .toList();
+        return Optional.of(new Slice(term(first - 1), entries));
+    }
+
+    @Override
+    public long durableIndex() {
+        return durable;
+    }
+
+    @Override
+    public long term(long index) {
+        return index < dropped || index > durable
+                ? -1
+                : cluster.log.at(index).entry().term();
+    }
+
+    @Override
+    public long bytesFrom(long index) {
+        throw new UnsupportedOperationException("only Raft asks for that");
+    }
+
+    @Override
+    public long monotonicNanos() {
+        return world.nowMillis * 1_000_000;
+    }
+
+    @Override
+    public long wallMillis() {
+        return BackupModel.START + world.nowMillis + clockErrorMillis;
+    }
+
+    @Override
+    public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
+        return cluster.members.stream()
+                .filter(peer -> peer.id == memberId && peer.isConnected() && isConnected())
+                .findFirst()
+                .map(peer -> Objects.requireNonNull(peer.handler).answer(request))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new PeerCallException(PeerCallException.Reason.UNREACHABLE, "cut off")));
+    }
+
+    @Override
+    public void handle(String name, Handler next) {
+        handler = next;
+    }
+}

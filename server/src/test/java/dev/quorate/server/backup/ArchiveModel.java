@@ -1,0 +1,410 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.backup.ArchiveLocation.Fault;
+import dev.quorate.server.backup.ArchiveMember.Cluster;
+import dev.quorate.server.backup.ArchiveRestores.Restored;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.node.Position;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.server.runtime.Threads;
+import dev.quorate.server.simulation.RowFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clusters with real stores that archive their log in a bucket, a shared folder, or a folder for each member. A step is
+ * one second. It draws faults of the location, the WAL, the disk and the clocks, leader changes, new keys, recoveries,
+ * restores, rollbacks of all volumes, and clones. Each seed leaves some kinds of faults out, since they excuse others.
+ * {@link ArchiveRules} checks what the members do, and {@link ArchiveRestores} what an operator gets back.
+ */
+final class ArchiveModel {
+    static final int SECONDS = 240;
+    static final Duration LOG_INTERVAL = Duration.ofSeconds(3);
+    static final SnapshotFormat FORMAT = new RowFiles();
+    static final BackupOwner OWNER = BackupOwner.of("token", List.of("http://m1.invalid:2380"));
+
+    /** Two ticks for a new leader, and two uploads. */
+    private static final int PROGRESS_SECONDS = 12;
+
+    /** The longest pause between two attempts at a full backup. */
+    private static final int RETRY_SECONDS = 300;
+
+    final Random random;
+    final Path work;
+    final Turns turns = new Turns();
+    final ArchiveRules rules = new ArchiveRules(this);
+    final Set<String> events = new TreeSet<>();
+    final List<ArchiveLocation> locations = new ArrayList<>();
+    final List<LongPredicate> skipped = new ArrayList<>(); // revisions
+    final Duration interval;
+    final int retention;
+    final int sliceEntries;
+    final boolean wrongClocks;
+    long nowMillis;
+    boolean ambiguous; // whether the last history need not continue all others
+    long slowestClockMillis;
+    int key; // encrypts from now on; 0 for none
+    int oldestKey = 1; // that members have
+    private final long seed;
+    private final boolean damages;
+    private final boolean disasters;
+    private final boolean copies;
+    private final ArchiveRestores restores = new ArchiveRestores(this);
+    private final Threads threads = new Threads(LogReplay.FAULTS);
+    private final Environment environment = LogReplay.environment(new SystemClock(), threads.timer());
+    private final List<Cluster> running = new ArrayList<>(); // production, and its clone
+    private @Nullable Volumes saved;
+    private @Nullable AssertionError violation; // a worker's future would hide it
+    private long serial = 10;
+
+    /** A copy of all volumes of a cluster. */
+    private record Volumes(ArchiveLog log, long index, List<Volume> members) {}
+
+    private record Volume(long id, BackupHistory history, long dropped) {}
+
+    ArchiveModel(long seed, Path work) throws IOException {
+        this.seed = seed;
+        this.work = Files.createDirectories(work);
+        random = new Random(seed * 0x9e3779b97f4a7c15L);
+        interval = Duration.ofSeconds(oneIn(2) ? 40 : 3600);
+        retention = 1 + random.nextInt(3);
+        sliceEntries = oneIn(3) ? 4 : 1000;
+        wrongClocks = oneIn(4);
+        damages = oneIn(3);
+        disasters = oneIn(2);
+        copies = oneIn(3);
+        key = random.nextInt(2);
+        int folders = List.of(0, 0, 1, 3).get(Math.floorMod(seed, 4));
+        for (int i = 0; i < Math.max(1, folders); i++) {
+            locations.add(new ArchiveLocation(this, folders == 0 ? null : work.resolve("backups-" + i)));
+        }
+    }
+
+    /** Runs the seeds {@code FIRST} to {@code LAST}, until one violates a rule. */
+    public static void main(String[] arguments) throws IOException {
+        for (long seed = Long.parseLong(arguments[0]); seed <= Long.parseLong(arguments[1]); seed++) {
+            Path work = Files.createTempDirectory("archive-model");
+            try {
+                new ArchiveModel(seed, work).run(SECONDS);
+            } finally {
+                DurableFiles.deleteTree(work);
+            }
+        }
+    }
+
+    long nextSerial() {
+        return ++serial;
+    }
+
+    boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    void require(boolean holds, String rule, Object detail) {
+        if (!holds && violation == null) {
+            violation = new AssertionError(
+                    "seed " + seed + " archive: violated: " + rule + ": [" + detail + " at " + nowMillis + "]");
+        }
+        if (violation != null) {
+            throw violation;
+        }
+    }
+
+    LogReplay replayOn(StorageEngine engine) {
+        return new LogReplay(engine, MemberConfig.DEFAULTS, environment);
+    }
+
+    /** Returns the kinds of events that have occurred. */
+    Set<String> run(int seconds) throws IOException {
+        try {
+            ArchiveLog log = new ArchiveLog(this, new MapStorageEngine(Buckets.ALL), firstEntry(), 0);
+            start(new Cluster(log), BackupHistory.NONE);
+            for (int second = 0; second < seconds; second++) {
+                disturbLocation(locations.get(random.nextInt(locations.size())));
+                disturbMember(running.get(random.nextInt(running.size())));
+                operate();
+                step(second % 60 < 50);
+                if (oneIn(12)) {
+                    restores.check(locations.get(random.nextInt(locations.size())));
+                }
+            }
+            checkProgress();
+            checkBounds();
+            return events;
+        } finally {
+            running.forEach(Cluster::kill);
+            turns.close();
+            threads.close();
+        }
+    }
+
+    private static Entry firstEntry() {
+        return new Entry(1, 3, EntryType.NORMAL, Bytes.EMPTY);
+    }
+
+    /** Clients write between two ticks. */
+    private void step(boolean writes) throws IOException {
+        nowMillis += 500;
+        for (Cluster cluster : running) {
+            for (int i = writes ? random.nextInt(4) : 0; i > 0; i--) {
+                cluster.log.write();
+            }
+        }
+        nowMillis += 500;
+        for (ArchiveLocation location : locations) {
+            location.deliver();
+        }
+        for (Cluster cluster : running) {
+            for (ArchiveMember member : cluster.members) {
+                member.catchUp();
+                member.schedule.tick();
+            }
+        }
+        turns.runDue(nowMillis);
+        running.forEach(cluster -> rules.checkGauge(cluster.leader()));
+        require(true, "", "");
+    }
+
+    private long soon() {
+        return nowMillis + 1000L * (1 + random.nextInt(20));
+    }
+
+    // ---------------------------------------------------------------- faults
+
+    private void disturbLocation(ArchiveLocation location) throws IOException {
+        if (oneIn(15 / locations.size())) {
+            location.fault = oneIn(2) ? Fault.NONE : Fault.values()[random.nextInt(Fault.values().length)];
+            location.fault = location.fault == Fault.FULL && location.folder == null ? Fault.FLAKY : location.fault;
+            location.capacity = location.stored.size();
+        }
+        if (damages && oneIn(40)) {
+            location.damage();
+        }
+        if (oneIn(60) && turns.isIdle() && nowMillis > 0) { // until the next backup, or the next check of the space
+            nowMillis += oneIn(2) ? interval.toMillis() : 60_000;
+        }
+    }
+
+    private void disturbMember(Cluster cluster) {
+        int place = random.nextInt(3);
+        ArchiveMember member = cluster.members.get(place);
+        ArchiveMember leader = cluster.leader();
+        boolean whole = cluster.members.stream().allMatch(ArchiveMember::isConnected);
+        switch (random.nextInt(90)) {
+            case 0, 1 -> elect(cluster, place);
+            case 2 -> {
+                if (whole && member != leader) {
+                    leader.deposedUntil = soon();
+                    leader.cutOffUntil = leader.deposedUntil + 5000;
+                    elect(cluster, place);
+                    events.add("deposed");
+                }
+            }
+            case 3, 4 -> {
+                key += oneIn(3) ? 1 : 0;
+                oldestKey = oneIn(4) ? Math.max(1, key) : oldestKey;
+                new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
+                if (member == leader) {
+                    elect(cluster, place);
+                }
+            }
+            case 5 -> {
+                if (whole && member != leader && hasAgreed(cluster)) {
+                    cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, member.id);
+                    join(cluster, place, BackupHistory.NONE);
+                }
+            }
+            case 6, 7, 8 -> member.dropped = Math.max(member.dropped, member.durable - random.nextInt(20));
+            case 9, 10 -> leader.slowDiskUntil = soon();
+            case 11, 12 -> {
+                member.clockErrorMillis = wrongClocks ? (random.nextInt(5) - 2) * (oneIn(2) ? 10_000L : 7_200_000) : 0;
+                slowestClockMillis = Math.min(slowestClockMillis, member.clockErrorMillis);
+            }
+            default -> {}
+        }
+    }
+
+    /** A cluster that loses the id of its history makes the seeds wait, which {@link BackupModel} covers. */
+    private static boolean hasAgreed(Cluster cluster) {
+        long id = cluster.leader().history.get().id();
+        return id != 0
+                && cluster.members.stream()
+                        .allMatch(member -> member.history.get().id() == id);
+    }
+
+    private void elect(Cluster cluster, int place) {
+        if (cluster.members.get(place).isConnected()) {
+            cluster.leader = place;
+            cluster.leader().leaderSince = nowMillis;
+            cluster.log.beginTerm();
+        }
+    }
+
+    /** Adds a member that gets the store as a snapshot, and so has no earlier entries. */
+    private void join(Cluster cluster, int place, BackupHistory history) {
+        long id = nextSerial();
+        cluster.log.changeMember(ConfChange.Type.ADD_NODE, id);
+        new ArchiveMember(this, cluster, place, id, history, cluster.log.lastIndex());
+    }
+
+    // ---------------------------------------------------------------- operators
+
+    private void operate() throws IOException {
+        Cluster production = running.get(0);
+        int dice = random.nextInt(150);
+        if (disasters && dice == 0 && hasAgreed(production)) {
+            recover(production);
+        } else if (disasters && dice == 1) {
+            restore(production);
+        } else if (copies && dice < 6 && hasAgreed(production)) {
+            saved = new Volumes(
+                    production.log,
+                    production.log.lastIndex(),
+                    production.members.stream()
+                            .map(member -> new Volume(member.id, member.history.get(), member.dropped))
+                            .toList());
+        } else if (saved != null && dice < 8 && running.size() == 1) {
+            boolean rollback = oneIn(2);
+            if (rollback) {
+                stop(production);
+            }
+            startCopy(saved);
+            ambiguous |= !rollback || disasters || events.contains("rolled back");
+            events.add(rollback ? "rolled back" : "cloned");
+        } else if (dice < 12 && running.size() > 1) {
+            stop(running.get(1));
+        }
+    }
+
+    private void stop(Cluster cluster) {
+        cluster.kill();
+        running.remove(cluster);
+    }
+
+    private void start(Cluster cluster, BackupHistory first) {
+        for (int place = 0; place < 3; place++) {
+            join(cluster, place, first);
+        }
+        elect(cluster, 0);
+        running.add(0, cluster);
+    }
+
+    private void startCopy(Volumes volumes) {
+        ArchiveLog.State state = volumes.log.at(volumes.index);
+        Cluster copy = new Cluster(new ArchiveLog(this, state.rows(), state.entry(), 0));
+        copy.log.states.putAll(volumes.log.states.headMap(volumes.index, true));
+        copy.log.descendFrom(volumes.log, volumes.index);
+        for (Volume volume : volumes.members) {
+            new ArchiveMember(this, copy, copy.members.size(), volume.id, volume.history, volume.dropped);
+            rules.shared(volume.history.id());
+        }
+        elect(copy, random.nextInt(3));
+        running.add(copy);
+    }
+
+    /** The survivor may lack entries that are archived. */
+    private void recover(Cluster old) {
+        ArchiveMember survivor = old.members.get(random.nextInt(3));
+        long fork =
+                Math.max(old.log.states.firstKey(), survivor.durable - (long) random.nextInt(2) * random.nextInt(10));
+        ArchiveLog.State state = old.log.at(fork);
+        Cluster next = new Cluster(new ArchiveLog(this, state.rows(), state.entry(), raised(state.revision())));
+        next.log.descendFrom(old.log, fork);
+        stop(old);
+        start(next, survivor.history.get().forkedAt(new Position(state.entry().term(), fork)));
+        events.add("recovered");
+    }
+
+    private void restore(Cluster old) throws IOException {
+        Restored restored = restores.bootstrap();
+        if (restored != null) {
+            Cluster next =
+                    new Cluster(new ArchiveLog(this, restored.rows(), firstEntry(), raised(restored.revision())));
+            next.log.descendFrom(restored.log(), restored.index());
+            stop(old);
+            start(next, restored.history());
+            events.add("restored");
+        }
+    }
+
+    private long raised(long revision) {
+        long next = revision + 1000 * nextSerial();
+        skipped.add(any -> any > revision && any < next);
+        return next;
+    }
+
+    // ---------------------------------------------------------------- after the faults
+
+    private void checkProgress() throws IOException {
+        List.copyOf(running.subList(1, running.size())).forEach(this::stop);
+        locations.forEach(location -> location.fault = Fault.NONE);
+        for (ArchiveMember member : running.get(0).members) {
+            member.clockErrorMillis = 0;
+            member.slowDiskUntil = 0;
+        }
+        ArchiveMember leader = running.get(0).leader();
+        ArchiveLocation location = leader.location;
+        while (!location.deliver() || !turns.isIdle() || nowMillis < leader.leaderSince + 2000) {
+            step(true);
+        }
+        if (location.wasDamaged || rules.hasCopies()) { // the leader checks the chain with each full backup
+            passInterval();
+        }
+        long backups = rules.backupsWritten;
+        int seconds = 0;
+        for (; seconds < 2 || !rules.isComplete(leader) || ArchiveRules.gauge(leader) > 0; seconds++) {
+            boolean waitsForBackup = !rules.isComplete(leader) && seconds >= PROGRESS_SECONDS;
+            require(seconds < RETRY_SECONDS + PROGRESS_SECONDS, ArchiveRules.PROGRESS, leader.schedule.problems());
+            step(seconds == 0);
+            require(
+                    !waitsForBackup || !rules.isComplete(leader) || rules.backupsWritten > backups,
+                    ArchiveRules.PROGRESS,
+                    "the uploads resumed after " + seconds + " s");
+        }
+        backups = rules.backupsWritten;
+        for (int second = 0; second < 30 + PROGRESS_SECONDS; second++) {
+            step(second < 30);
+        }
+        require(rules.isComplete(leader) && ArchiveRules.gauge(leader) == 0, ArchiveRules.PROGRESS, "no uploads");
+        require(rules.backupsWritten - backups <= 2, ArchiveRules.PROGRESS, "a series of full backups");
+        restores.checkLatestWrite(leader);
+    }
+
+    /** The backups of a clock that was fast delay the next one. */
+    private void passInterval() throws IOException {
+        nowMillis += interval.toMillis() + (wrongClocks ? 14_400_000 : 0);
+        for (int second = 0; second < 5; second++) {
+            step(true);
+        }
+    }
+
+    private void checkBounds() throws IOException {
+        for (int i = 0; i <= retention; i++) {
+            passInterval();
+        }
+        rules.checkBounds(running.get(0).leader());
+        events.add("bounded");
+        restores.check(running.get(0).leader().location);
+    }
+}

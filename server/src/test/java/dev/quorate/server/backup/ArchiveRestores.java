@@ -1,0 +1,309 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader;
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.archive.LogMark;
+import dev.quorate.server.archive.SegmentName;
+import dev.quorate.server.backup.ArchiveLocation.Stored;
+import dev.quorate.server.backup.BackupHistories.Span;
+import dev.quorate.server.transfer.StoreReplacement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The operator of the {@link ArchiveModel}: restores states, follows the remedy of each error, and checks rule 19. */
+final class ArchiveRestores {
+    private static final String REAL = "a restore gives a state that the cluster had";
+    private static final String EARLY = "a restore by time has no later write";
+    private static final String OLDER = "a restore never gives an older state silently";
+    private static final String REMEDY = "the error of a restore has a remedy that works";
+
+    private static final Pattern REVISION = Pattern.compile("--history=(\\w+) --rev=(\\d+)");
+    private static final Pattern HISTORY = Pattern.compile("(?:choose one of |--history=)(\\w+)");
+    private static final Pattern SEGMENTS = Pattern.compile("move away (\\S+) and the later names");
+    private static final Pattern BACKUP = Pattern.compile("(\\S*/backup-\\S+\\w).*[Mm]ove (it|the other backups) away");
+
+    private final ArchiveModel world;
+
+    /** @param history of a cluster that is restored from it */
+    record Restored(ArchiveLog log, long id, long index, long revision, StorageReader rows, BackupHistory history) {}
+
+    /** A restore that may fail with {@link SnapshotException}. */
+    private interface Attempt {
+        void run() throws IOException;
+    }
+
+    ArchiveRestores(ArchiveModel world) {
+        this.world = world;
+    }
+
+    /** Restores the latest state, a time and a revision. */
+    void check(ArchiveLocation location) throws IOException {
+        BackupHistories all = new BackupHistories(location.open());
+        if (all.spans().isEmpty()) {
+            return;
+        }
+        Span span = all.spans().get(world.random.nextInt(all.spans().size()));
+        follow(location, () -> checkLatest(location, fetch(location, any -> any.latest(null))), 0);
+
+        long first = all.spans().get(0).first().millis();
+        long millis = world.oneIn(3)
+                ? between(first, Math.max(first, BackupModel.START + world.nowMillis))
+                : between(
+                        span.first().millis(),
+                        Math.max(span.first().millis(), span.last().millis()));
+        follow(location, () -> checkTime(location, millis, fetch(location, any -> any.atTime(null, millis))), 0);
+
+        long revision = between(span.first().revision(), span.last().revision());
+        boolean sound = !location.wasDamaged && !world.rules.isShared(span.history());
+        try {
+            fetchRevision(location, span.history(), revision);
+        } catch (SnapshotException e) {
+            world.require(!sound, "each revision of a span can be restored", e.getMessage());
+        }
+        if (world.oneIn(3)) {
+            bootstrap();
+        }
+    }
+
+    private long between(long first, long last) {
+        return first + Math.floorMod(world.random.nextLong(), last - first + 1);
+    }
+
+    /** After the faults, the location alone gives the last entry. */
+    void checkLatestWrite(ArchiveMember leader) throws IOException {
+        ArchiveLocation location = leader.location;
+        boolean plain = world.locations.size() == 1
+                && !location.wasDamaged
+                && location.latecomers.isEmpty()
+                && !world.ambiguous;
+        try {
+            Restored last = fetch(
+                    location,
+                    any -> any.latest(plain ? null : leader.history.get().id()));
+            world.require(
+                    last.log == leader.cluster.log && last.index == last.log.lastIndex(),
+                    ArchiveRules.PROGRESS,
+                    last.index);
+        } catch (SnapshotException e) {
+            world.require(location.wasDamaged, ArchiveRules.PROGRESS, e.getMessage());
+        }
+    }
+
+    // ---------------------------------------------------------------- remedies
+
+    private void follow(ArchiveLocation location, Attempt attempt, int depth) throws IOException {
+        try {
+            attempt.run();
+        } catch (SnapshotException e) {
+            String error = String.valueOf(e.getMessage());
+            world.require(depth < 12, REMEDY, error);
+            Matcher revision = REVISION.matcher(error);
+            Matcher history = HISTORY.matcher(error);
+            if (revision.find()) {
+                long id = Long.parseUnsignedLong(revision.group(1), 16);
+                world.require(depth == 0 || location.wasDamaged || world.rules.isShared(id), REMEDY, error);
+                follow(location, () -> fetchRevision(location, id, Long.parseLong(revision.group(2))), depth + 1);
+                world.events.add("remedy followed");
+            } else if (history.find()) {
+                long id = Long.parseUnsignedLong(history.group(1), 16);
+                follow(location, () -> fetch(location, any -> any.latest(id)), depth);
+            } else if (!error.contains(" does not have ")) {
+                world.require(moveAway(error, () -> follow(location, attempt, depth + 1)), REMEDY, error);
+            }
+        }
+    }
+
+    /** Moves away what an error names, tries again, and puts it back. Returns false if it names nothing. */
+    private boolean moveAway(String error, Attempt again) throws IOException {
+        Matcher segments = SEGMENTS.matcher(error);
+        Matcher backup = BACKUP.matcher(error);
+        String path = segments.find() ? segments.group(1) : backup.find() ? backup.group(1) : "";
+        for (ArchiveLocation location : world.locations) {
+            for (Stored named : List.copyOf(location.stored.values())) {
+                if (location.open().locate(named.name()).equals(path)) {
+                    Map<Stored, byte[]> moved = new HashMap<>();
+                    for (Stored object : List.copyOf(location.stored.values())) {
+                        if (named.isSegment()
+                                ? object.name().startsWith(SegmentName.prefix(named.history()))
+                                        && object.name().compareTo(named.name()) >= 0
+                                : object.backup().equals(named.name())) {
+                            moved.put(object, location.read(object.name()));
+                            location.write(object.name(), null);
+                            location.stored.remove(object.name());
+                        }
+                    }
+                    again.run();
+                    for (Map.Entry<Stored, byte[]> object : moved.entrySet()) {
+                        location.write(object.getKey().name(), object.getValue());
+                        location.stored.put(object.getKey().name(), object.getKey());
+                    }
+                    world.events.add("moved away");
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    // ---------------------------------------------------------------- restores
+
+    /** Does what empty seeds do with {@code --initial-snapshot}. Returns null if they wait. */
+    @Nullable
+    Restored bootstrap() throws IOException {
+        return bootstrap(0);
+    }
+
+    private @Nullable Restored bootstrap(int depth) throws IOException {
+        try {
+            List<KnownSnapshot> files = new ArrayList<>();
+            List<InitialSnapshots> seeds = new ArrayList<>(); // of each file
+            for (ArchiveLocation location : world.locations) {
+                InitialSnapshots seed = location.folder == null
+                        ? new InitialSnapshots(location.open(), null, ArchiveModel.FORMAT, ArchiveModel.OWNER)
+                        : new InitialSnapshots(location.folder, null, ArchiveModel.FORMAT, ArchiveModel.OWNER);
+                List<KnownSnapshot> found = seed.find();
+                world.require(
+                        !found.isEmpty() || location.backups().isEmpty(),
+                        "seeds never start empty beside a backup",
+                        "");
+                files.addAll(found);
+                found.forEach(file -> seeds.add(seed));
+            }
+            if (files.stream().noneMatch(KnownSnapshot::isRestorable)) {
+                return null;
+            }
+            BackupChoice choice = BackupChoice.among(files, ArchiveModel.OWNER);
+            KnownSnapshot chosen = choice.snapshot();
+            if (chosen == null || chosen.origin() == null) {
+                return null;
+            }
+            RestorePoint point = seeds.get(choice.index()).pointOf(chosen);
+            Restored restored = restore(point, chosen);
+            world.locations.forEach(location -> checkLatest(location, restored));
+            return restored;
+        } catch (SnapshotException e) {
+            String error = String.valueOf(e.getMessage());
+            boolean unrecorded = error.contains("Make the record readable");
+            world.require(depth < 12 && (unrecorded || moveAway(error, () -> bootstrap(depth + 1))), REMEDY, error);
+            return null;
+        }
+    }
+
+    private Restored fetch(ArchiveLocation location, Function<BackupHistories, RestorePoint> choice)
+            throws IOException {
+        return restore(choice.apply(new BackupHistories(location.open())), null);
+    }
+
+    private void fetchRevision(ArchiveLocation location, long history, long revision) throws IOException {
+        long reached = fetch(location, any -> any.atRevision(history, revision)).revision;
+        world.require(reached == revision, OLDER, reached + " instead of " + revision);
+    }
+
+    /** Restores a state as {@code fetch} does, or as a seed does with the file that it has chosen. */
+    private Restored restore(@Nullable RestorePoint point, @Nullable KnownSnapshot chosen) {
+        StorageEngine engine = new MapStorageEngine(Buckets.ALL);
+        LogMark reached = point != null
+                ? point.start()
+                : new LogMark(Objects.requireNonNull(chosen).position().index(), chosen.revision(), 0);
+        try (SnapshotFile file = point != null
+                ? point.open(ArchiveModel.FORMAT, world.work.resolve("download"), bytes -> {})
+                : ArchiveModel.FORMAT.open(
+                        Path.of(Objects.requireNonNull(chosen).path()))) {
+            long index = chosen == null ? reached.index() : 3;
+            StoreReplacement.install(engine, new SnapshotMark(index, 1, ConfState.EMPTY), file);
+        }
+        if (point != null && point.entriesMax() > 0) {
+            try (LogReplay log = world.replayOn(engine)) {
+                reached = point.replay(entries -> log.applyAndCompact(entries.stream()
+                        .map(entry -> chosen == null ? entry : new Entry(1, 3, entry.type(), entry.data()))
+                        .toList()));
+            }
+            world.events.add("replayed");
+        }
+        long id = point != null
+                ? point.historyId()
+                : Objects.requireNonNull(chosen).historyId();
+        List<Object> content = ArchiveLog.content(engine);
+        ArchiveLog found = null;
+        for (ArchiveLog log : world.rules.writersOf(id)) {
+            ArchiveLog.State state = log.states.get(reached.index());
+            if (state != null
+                    && state.revision() == reached.revision()
+                    && ArchiveLog.content(state.rows()).equals(content)) {
+                found = log;
+            }
+        }
+        world.require(found != null, REAL, reached);
+        BackupHistory history = chosen == null ? BackupHistory.NONE : chosen.restoredHistory();
+        return new Restored(Objects.requireNonNull(found), id, reached.index(), reached.revision(), engine, history);
+    }
+
+    // ---------------------------------------------------------------- what a restore must have
+
+    private void checkLatest(ArchiveLocation location, Restored restored) {
+        for (Stored backup : location.backups()) {
+            long reach = ArchiveRules.reach(location, backup, true);
+            if (backup.history() == restored.id && backup.log() == restored.log) {
+                world.require(reach <= restored.index || world.rules.isShared(restored.id), OLDER, backup);
+            } else if (!world.rules.hasCopies() && reach > 0) {
+                world.require(
+                        backup.log() == restored.log ? reach <= restored.index : !isLater(backup, restored),
+                        OLDER,
+                        backup);
+            }
+        }
+    }
+
+    private static boolean isLater(Stored backup, Restored restored) {
+        return backup.log().ancestors.containsKey(restored.log);
+    }
+
+    private void checkTime(ArchiveLocation location, long millis, Restored restored) {
+        long sent = BackupModel.START + restored.log.at(restored.index).sentMillis();
+        world.require(sent + world.slowestClockMillis <= millis || world.rules.hasCopies(), EARLY, restored.index);
+        if (world.wrongClocks || world.rules.hasCopies() || location.wasDamaged) {
+            return;
+        }
+        for (Stored backup : location.backups()) {
+            world.require(world.rules.succeededMillis(restored.log, backup.log()) > millis, OLDER, backup);
+        }
+        List<Stored> log = location.segments(restored.id);
+        for (Stored segment : log) {
+            boolean overlaps = log.stream()
+                    .anyMatch(other -> !other.equals(segment)
+                            && other.first() <= segment.last()
+                            && other.last() >= segment.first());
+            for (LogMark mark : overlaps ? List.<LogMark>of() : marksOf(location, segment)) {
+                world.require(mark.millis() >= millis || mark.index() <= restored.index, OLDER, mark);
+            }
+        }
+    }
+
+    private static List<LogMark> marksOf(ArchiveLocation location, Stored segment) {
+        try {
+            return new BackupCatalog(location.open())
+                    .read(Objects.requireNonNull(SegmentName.parse(segment.name())))
+                    .marks();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.server.backup.ArchiveLocation.Stored;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What the members of the {@link ArchiveModel} may do, stated in terms of the logs that wrote each object. */
+final class ArchiveRules {
+    static final String PROGRESS = "after the faults, the archive soon has the latest write";
+    private static final String WRITER = "an object says who wrote it";
+    private static final String OWNER = "a history deletes only its own objects";
+    private static final String GAUGE = "the gauge and the problem show the writes that cannot be restored";
+    private static final String NEEDED = "retention keeps the log of each backup that it keeps";
+    private static final String BOUNDED = "retention bounds the location";
+
+    long backupsWritten;
+    private final ArchiveModel world;
+    private final Map<Long, List<ArchiveLog>> writers = new HashMap<>(); // by history
+    private final Set<Long> shared = new HashSet<>(); // histories whose volumes were copied
+    private final Map<ArchiveLog, Long> firstMillis = new HashMap<>(); // of the first backup of each log
+    private final Set<Pruned> pruned = new HashSet<>();
+
+    /** Retention has deleted a backup of a history. */
+    private record Pruned(ArchiveLocation location, long history) {}
+
+    ArchiveRules(ArchiveModel world) {
+        this.world = world;
+    }
+
+    /** A copy of all volumes has the id of their history too, until a leader sees an object of the other log. */
+    void shared(long history) {
+        shared.add(history);
+    }
+
+    boolean isShared(long history) {
+        return shared.contains(history);
+    }
+
+    boolean hasCopies() {
+        return !shared.isEmpty();
+    }
+
+    List<ArchiveLog> writersOf(long history) {
+        return writers.getOrDefault(history, List.of());
+    }
+
+    /** Returns the time of the first backup that a log wrote on the way from an ancestor to a later log. */
+    long succeededMillis(ArchiveLog ancestor, ArchiveLog later) {
+        return firstMillis.entrySet().stream()
+                .filter(log -> log.getKey().ancestors.containsKey(ancestor) && later.has(log.getKey(), 0))
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    void written(Stored object) {
+        if (object.history() != 0) {
+            List<ArchiveLog> logs = writers.computeIfAbsent(object.history(), any -> new ArrayList<>());
+            if (!logs.contains(object.log())) {
+                logs.add(object.log());
+            }
+            world.require(logs.size() == 1 || isShared(object.history()), WRITER, object.name());
+            firstMillis.merge(object.log(), object.isSegment() ? Long.MAX_VALUE : object.millis(), Math::min);
+            backupsWritten += object.isSegment() ? 0 : 1;
+        }
+    }
+
+    /** Returns the last index that a backup and the segments of its history reach. */
+    static long reach(ArchiveLocation location, Stored backup, boolean intact) {
+        if (intact && (location.damaged.contains(backup.name()) || location.damaged.contains(backup.backup()))) {
+            return 0;
+        }
+        List<Stored> log = new ArrayList<>(location.segments(backup.history()));
+        log.sort(Comparator.comparingLong(Stored::first));
+        long end = backup.last();
+        for (Stored segment : log) {
+            if (segment.first() <= end + 1
+                    && segment.log() == backup.log()
+                    && !(intact && location.damaged.contains(segment.name()))) {
+                end = Math.max(end, segment.last());
+            }
+        }
+        return end;
+    }
+
+    private static long restorable(ArchiveMember leader) {
+        return leader.location.backups().stream()
+                .filter(backup -> backup.log() == leader.cluster.log)
+                .mapToLong(backup -> reach(leader.location, backup, true))
+                .max()
+                .orElse(0);
+    }
+
+    boolean isComplete(ArchiveMember leader) {
+        return restorable(leader) == leader.cluster.log.lastIndex();
+    }
+
+    static double gauge(ArchiveMember member) {
+        return member.metrics.value("quorate_backup_log_unarchived_seconds");
+    }
+
+    void checkGauge(ArchiveMember leader) {
+        double gauge = gauge(leader);
+        boolean problem = leader.schedule.problems().stream()
+                .anyMatch(any -> any.code().equals(ProblemCode.BACKUP_LOG.of("").code()));
+        world.require(problem == (gauge >= 60), GAUGE, gauge);
+        var oldest = leader.cluster.log.states.higherEntry(restorable(leader));
+        if (oldest != null && !leader.location.wasDamaged && !hasCopies()) {
+            long seconds = (world.nowMillis - Math.max(oldest.getValue().sentMillis(), leader.leaderSince)) / 1000;
+            world.require(gauge >= seconds - 1, GAUGE, gauge + " instead of " + seconds);
+        }
+    }
+
+    void checkDeletion(ArchiveMember member, ArchiveLocation location, Stored object) {
+        ArchiveLog own = member.cluster.log;
+        Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
+        if (isShared(described.history())
+                && (object.isSegment() || member.history.get().id() != described.history())) {
+            return; // names and records do not tell the copy from the log that this one descends from
+        }
+        world.require(own.has(described.log(), described.last()), OWNER, object.name());
+        if (!object.isSegment()) {
+            if (!described.equals(object)) {
+                pruned.add(new Pruned(location, described.history()));
+            }
+            return;
+        }
+        world.events.add(object.log() == own ? "own log deleted" : "ancestor's log deleted");
+        for (Stored backup : location.backups()) {
+            if (backup.history() == object.history() && backup.last() < object.last()) {
+                long later = location.backups().stream()
+                        .filter(other -> !other.equals(backup) && other.log().has(backup.log(), backup.last()))
+                        .filter(other -> other.log() != backup.log() || other.last() >= object.last())
+                        .count();
+                world.require(
+                        later >= (location.wasFull ? 1 : world.retention) || location.wasDamaged,
+                        NEEDED,
+                        object.name());
+            }
+        }
+    }
+
+    /** Called after more backups than the retention keeps. Late uploads and damage leave objects without an owner. */
+    void checkBounds(ArchiveMember leader) {
+        ArchiveLocation location = leader.location;
+        long history = leader.history.get().id();
+        List<Stored> own = location.backups().stream()
+                .filter(backup -> backup.history() == history && !location.damaged.contains(backup.name()))
+                .toList();
+        world.require(own.size() == world.retention, BOUNDED, own);
+        long oldest = own.stream().mapToLong(Stored::last).min().orElseThrow();
+        for (Stored object : location.stored.values()) {
+            if (object.history() == history && object.isSegment()) {
+                world.require(object.last() > oldest, BOUNDED, object.name());
+            } else if (pruned.contains(new Pruned(location, object.history()))
+                    && location.backups().stream().noneMatch(backup -> backup.history() == object.history())) {
+                world.require(
+                        location.wasDamaged || !location.latecomers.isEmpty() || isShared(object.history()),
+                        BOUNDED,
+                        object.name());
+            }
+        }
+        world.require(leader.schedule.problems().isEmpty(), GAUGE, leader.schedule.problems());
+    }
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.server.archive.SegmentName;
+import dev.quorate.server.node.Position;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class BackupBucketTest extends BackupStoreContract {
+    private final MemoryBucket bucket = new MemoryBucket(1);
+
+    @Override
+    BackupStore store(long memberId) {
+        return withKeys(1);
+    }
+
+    private BackupStore withKeys(Integer... keys) {
+        return new BackupBucket(bucket, keys.length == 0 ? null : new MemoryBucket.Keys(List.of(keys)));
+    }
+
+    @Override
+    void disconnect() {
+        bucket.missing = true;
+    }
+
+    @Test
+    void readsWithAnOlderKeyButNotWithoutIt() throws IOException {
+        String plain = put(withKeys(), "plain");
+        String secret = put(withKeys(1), "secret");
+        assertThat(withKeys(2, 1).get(plain)).hasContent("plain");
+        assertThat(withKeys(2, 1).get(secret)).hasContent("secret");
+        assertThatThrownBy(() -> withKeys(2).get(secret)).hasMessage("no key fits");
+        assertThatThrownBy(() -> withKeys().get(secret)).hasMessageContaining("--backup-key-file");
+    }
+
+    /** No segment continues such a snapshot, so a restore that began there would end at its revision. */
+    @Test
+    void replaysARevisionFromAScheduledBackupAndNotFromALaterSnapshotOfRecover() throws IOException {
+        addBackup(10, true);
+        addBackup(15, false);
+        addBackup(20, true);
+        store(1).put(List.of(SegmentName.before(7, 20) + "-11-1-20-20.log").iterator(), out -> {});
+        RestorePoint point = new BackupHistories(store(1)).atRevision(null, 17);
+        assertThat(point.start().revision()).isEqualTo(10);
+        assertThat(point.entriesMax()).isEqualTo(10);
+    }
+
+    private void addBackup(long index, boolean scheduled) throws IOException {
+        new BackupCatalog(store(1))
+                .addRecord(
+                        put(store(1), ""),
+                        new BackupContent(index, new Position(1, index), false, Set.of(), Set.of(), Bytes.EMPTY),
+                        new BackupOrigin(
+                                new BackupHistory(7, 0, 0, Map.of(), Map.of()), ArchiveModel.OWNER, index, scheduled));
+    }
+}

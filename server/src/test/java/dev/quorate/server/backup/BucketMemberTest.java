@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.ObjectStore;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.runtime.StartWaits;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real member whose bucket accepts uploads, and never completes them. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BucketMemberTest {
+    private static final BackupConfig BUCKET = BackupConfig.DEFAULTS.withUrl(Optional.of("s3://bucket/prefix"));
+
+    @TempDir
+    Path folder;
+
+    private final Semaphore hanging = new Semaphore(0);
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    private final class HangingBucket extends MemoryBucket implements ObjectStore.Provider {
+        HangingBucket() {
+            super(10);
+        }
+
+        @Override
+        public void put(String name, Content content) throws IOException {
+            content.writeTo(new OutputStream() {
+                private int bytes;
+
+                @Override
+                public void write(byte[] buffer, int offset, int length) {
+                    for (int i = 0; i < length; i++) {
+                        write(buffer[offset + i]);
+                    }
+                }
+
+                @Override
+                public void write(int ignored) {
+                    if (++bytes == 11) { // after the header of gzip
+                        hanging.release();
+                        released.join();
+                    }
+                }
+            });
+        }
+
+        @Override
+        public ObjectStore open(String url) {
+            return this;
+        }
+
+        @Override
+        public Encryption readKeys(Path file) {
+            throw new IllegalArgumentException("no key");
+        }
+    }
+
+    private MemberConfig with(BackupConfig backup) {
+        return MemberConfig.DEFAULTS
+                .withStorage(storage -> storage.withEngine("h2").withDataDir(folder))
+                .withConsensus(raft -> raft.withHeartbeatMillis(10).withElectionMillis(100))
+                .withMaintenance(all -> all.withBackup(any -> backup));
+    }
+
+    private MemberConfig restoring(@Nullable Path path, String url) {
+        return with(BUCKET)
+                .withCluster(cluster -> cluster.withAutopilot(cluster.autopilot()
+                        .withInitialSnapshot(Optional.ofNullable(path))
+                        .withInitialUrl(Optional.of(url))));
+    }
+
+    private RunningMember launch(MemberConfig config) {
+        Adapters adapters = Adapters.INSTALLED
+                .with(ObjectStore.Provider.class, new HangingBucket())
+                .with(SnapshotFormat.class, ArchiveModel.FORMAT);
+        return RunningMember.launch(config, Metrics.NONE, false, adapters, new StartWaits());
+    }
+
+    @Test
+    @Tag("slow")
+    void servesWritesAndStopsWhileABackupAndASegmentHang() throws InterruptedException {
+        try (RunningMember member =
+                launch(with(BUCKET.withLogInterval(Duration.ofSeconds(1)))).awaitReady()) {
+            for (int upload = 0; upload < 2; upload++) {
+                hanging.acquire();
+                member.services()
+                        .kv()
+                        .put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))
+                        .join();
+            }
+            assertThat(member.failure()).isNotDone();
+        } finally {
+            released.complete(null);
+        }
+    }
+
+    private void assertRefused(MemberConfig config, String message) {
+        assertThatThrownBy(() -> launch(config).close())
+                .isInstanceOf(BootException.class)
+                .hasMessageContaining(message);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void refusesWrongSettingsBeforeItWritesAnything() {
+        BackupConfig none = BackupConfig.DEFAULTS;
+        Optional<Path> path = Optional.of(folder.resolve("other"));
+        Duration second = Duration.ofSeconds(1);
+        assertRefused(with(BUCKET.withFolder(path)), "choose --backup-dir or --backup-url");
+        assertRefused(with(none.withFolder(Optional.of(Path.of("s3://bucket")))), "use --backup-url for a bucket");
+        assertRefused(with(none.withUrl(Optional.of("s3://bucket/a.db?region=x"))), "--backup-url names a file");
+        assertRefused(with(none.withFolder(path).withKeyFile(path)), "--backup-key-file needs --backup-url");
+        assertRefused(with(BUCKET.withRetention(0)), "--backup-retention must be >0");
+        assertRefused(with(BUCKET.withLogInterval(Duration.ofMillis(999))), "must be 0 or at least 1s");
+        assertRefused(with(BUCKET.withLogInterval(second.negated())), "must be 0 or at least 1s");
+        assertRefused(with(none.withLogInterval(second)), "needs --backup-url or --backup-dir");
+        assertRefused(
+                with(BUCKET.withLogInterval(second)).withStorage(storage -> storage.withEngine("memory")),
+                "--backup-log-interval needs a WAL");
+        assertRefused(restoring(folder, "s3://bucket"), "--initial-snapshot is either a path or a URL");
+        assertRefused(restoring(null, "s3://bucket/backup.db.gz.age"), "--initial-snapshot names a file");
+        assertRefused(restoring(null, "s3://bucket.db"), "--initial-snapshot needs --autopilot");
+    }
+}
