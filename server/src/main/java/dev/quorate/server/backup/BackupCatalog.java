@@ -304,6 +304,13 @@ public final class BackupCatalog {
         store.delete(BackupName.recordOf(name));
     }
 
+    /** A record may be stored although its upload has failed, and another leader may then rely on that backup. */
+    void deleteUnlessRecorded(String name) throws IOException {
+        if (entry(new Item(name, 0, 0)).known == null) {
+            delete(name);
+        }
+    }
+
     /** Deletes records whose backups are gone: a person has removed them, or a deletion has failed halfway. */
     void deleteUnusedRecords(Predicate<KnownSnapshot> own) throws IOException {
         for (Entry missing : missing()) {

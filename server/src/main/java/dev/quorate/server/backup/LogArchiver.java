@@ -242,6 +242,9 @@ final class LogArchiver {
     private synchronized void continueAt(End next, boolean restorable) {
         if (leading) {
             brokenNanos = oldestNanos();
+            if (end != null && end.history == next.history && end.mark.index() > next.index) {
+                marks.add(0, new Noted(end.mark, brokenNanos)); // the location lacks entries up to that mark
+            }
             chained = restorable;
             end = next;
             marks.removeIf(noted -> noted.mark.index() <= next.index);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ArchiveModelTest {
     /** Seeds that have found faults. */
-    private static final long[] REGRESSIONS = {2, 5, 8, 12, 28, 41, 43};
+    private static final long[] REGRESSIONS = {2, 5, 8, 12, 16, 28, 41, 43, 204};
 
     @TempDir
     Path work;
@@ -32,7 +32,7 @@ class ArchiveModelTest {
     @Tag("slow")
     void keepsTheRules() throws IOException {
         Set<String> events = new TreeSet<>();
-        for (long seed : LongStream.concat(LongStream.of(REGRESSIONS), TestSeed.range(4))
+        for (long seed : LongStream.concat(LongStream.of(REGRESSIONS), TestSeed.range(3))
                 .distinct()
                 .toArray()) {
             events.addAll(new ArchiveModel(seed, work.resolve("seed-" + seed)).run(ArchiveModel.SECONDS));

@@ -262,6 +262,9 @@ final class ArchiveRestores {
         for (Stored backup : location.backups()) {
             long reach = ArchiveRules.reach(location, backup, true);
             if (backup.history() == restored.id && backup.log() == restored.log) {
+                for (Stored segment : reach > 0 ? location.segments(restored.id) : List.<Stored>of()) {
+                    reach = Math.max(reach, segment.last()); // also after a gap
+                }
                 world.require(reach <= restored.index || world.rules.isShared(restored.id), OLDER, backup);
             } else if (!world.rules.hasCopies() && reach > 0) {
                 world.require(

@@ -128,6 +128,12 @@ final class ArchiveRules {
         world.require(own.has(described.log(), described.last()), OWNER, object.name());
         if (!object.isSegment()) {
             if (!described.equals(object)) {
+                world.require(
+                        location.wasDamaged
+                                || location.latecomers.contains(described.name())
+                                || location.backups().stream().anyMatch(other -> replaces(other, described)),
+                        "a backup with a record is deleted only after a later one",
+                        object.name());
                 pruned.add(new Pruned(location, described.history()));
             }
             return;
@@ -136,7 +142,7 @@ final class ArchiveRules {
         for (Stored backup : location.backups()) {
             if (backup.history() == object.history() && backup.last() < object.last()) {
                 long later = location.backups().stream()
-                        .filter(other -> !other.equals(backup) && other.log().has(backup.log(), backup.last()))
+                        .filter(other -> replaces(other, backup))
                         .filter(other -> other.log() != backup.log() || other.last() >= object.last())
                         .count();
                 world.require(
@@ -145,6 +151,12 @@ final class ArchiveRules {
                         object.name());
             }
         }
+    }
+
+    private static boolean replaces(Stored later, Stored backup) {
+        return !later.equals(backup)
+                && later.log().has(backup.log(), backup.last())
+                && (later.log() != backup.log() || later.last() >= backup.last());
     }
 
     /** Called after more backups than the retention keeps. Late uploads and damage leave objects without an owner. */
