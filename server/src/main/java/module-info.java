@@ -19,6 +19,10 @@ module dev.quorate.server {
     exports dev.quorate.server.config.text;
     exports dev.quorate.server.embed;
     exports dev.quorate.server.offline;
+    exports dev.quorate.server.archive to
+            dev.quorate.ctl;
+    exports dev.quorate.server.backup to
+            dev.quorate.ctl;
 
     uses dev.quorate.api.discovery.ClusterDiscovery;
     uses dev.quorate.api.face.Face;
