@@ -145,12 +145,19 @@ final class ArchiveRules {
                         .filter(other -> replaces(other, backup))
                         .filter(other -> other.log() != backup.log() || other.last() >= object.last())
                         .count();
+                later += location.folder == null ? 0 : unrecorded(location); // in a folder, they count too
                 world.require(
                         later >= (location.wasFull ? 1 : world.retention) || location.wasDamaged,
                         NEEDED,
                         object.name());
             }
         }
+    }
+
+    private static long unrecorded(ArchiveLocation location) {
+        return location.stored.keySet().stream()
+                .filter(name -> BackupName.isPlain(name) && !location.stored.containsKey(BackupName.recordOf(name)))
+                .count();
     }
 
     private static boolean replaces(Stored later, Stored backup) {
