@@ -6,6 +6,7 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -113,7 +114,7 @@ final class ArchiveRestores {
         try {
             attempt.run();
         } catch (SnapshotException e) {
-            String error = String.valueOf(e.getMessage());
+            String error = String.valueOf(FailureText.of(e));
             world.require(depth < 12, REMEDY, error);
             Matcher revision = REVISION.matcher(error);
             Matcher history = HISTORY.matcher(error);
@@ -200,7 +201,7 @@ final class ArchiveRestores {
             world.locations.forEach(location -> checkLatest(location, restored));
             return restored;
         } catch (SnapshotException e) {
-            String error = String.valueOf(e.getMessage());
+            String error = String.valueOf(FailureText.of(e));
             boolean unrecorded = error.contains("Make the record readable");
             world.require(depth < 12 && (unrecorded || moveAway(error, () -> bootstrap(depth + 1))), REMEDY, error);
             return null;
