@@ -249,14 +249,15 @@ public final class RestorePoint {
     }
 
     private String remedy(int usable, @Nullable SegmentName later) {
-        SegmentName last = chain.stream()
+        LogMark last = chain.stream()
                 .limit(usable)
+                .filter(name -> name.revision() > start().revision())
                 .max(Comparator.comparingLong(SegmentName::revision))
-                .orElse(null);
-        boolean marked = last != null && last.revision() > start().revision();
-        long revision = marked ? last.revision() : start().revision();
+                .map(name -> new LogMark(name.last(), name.revision(), name.millis()))
+                .orElse(start());
+        long revision = last.revision();
         return ". The last state before that has the revision " + revision + ", of "
-                + Instant.ofEpochMilli(marked ? last.millis() : start().millis())
+                + Instant.ofEpochMilli(last.millis())
                 + ". \"quoratectl backup fetch\" writes it to a file with --history=" + Long.toHexString(historyId())
                 + " --rev=" + revision
                 + (later == null || base.tip() == null

@@ -114,7 +114,7 @@ final class ArchiveRestores {
         try {
             attempt.run();
         } catch (SnapshotException e) {
-            String error = String.valueOf(FailureText.of(e));
+            String error = FailureText.of(e);
             world.require(depth < 12, REMEDY, error);
             Matcher revision = REVISION.matcher(error);
             Matcher history = HISTORY.matcher(error);
@@ -201,7 +201,7 @@ final class ArchiveRestores {
             world.locations.forEach(location -> checkLatest(location, restored));
             return restored;
         } catch (SnapshotException e) {
-            String error = String.valueOf(FailureText.of(e));
+            String error = FailureText.of(e);
             boolean unrecorded = error.contains("Make the record readable");
             world.require(depth < 12 && (unrecorded || moveAway(error, () -> bootstrap(depth + 1))), REMEDY, error);
             return null;
