@@ -37,7 +37,7 @@ public enum ProblemCode {
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
     DISK_REPLACEMENT("enlarge the volume, or delete keys or other files"),
-    BACKUP_DIRECTORY("give the member write access, or change --backup-dir or --backup-url"),
+    BACKUP_DIRECTORY("give the member write access, or correct --backup-dir, --backup-url or --backup-key-file"),
     BACKUP_OVERDUE("give all members a writable --backup-dir with free space, or a --backup-url"),
     BACKUP_CONFLICT("give that cluster a backup location of its own, and move its backups away"),
     BACKUP_LOG("make the backup location reachable and writable; the leader then catches up by itself"),

@@ -57,7 +57,7 @@ final class BackupCommands {
                                 .runs((arguments, console) -> new BackupRestore(arguments, console).fetch()));
     }
 
-    static BackupStore open(Arguments arguments) {
+    static BackupStore open(Arguments arguments) throws IOException {
         boolean encrypted = arguments.isSet("backup-key-file");
         return BackupFetch.open(arguments.text(0), encrypted ? Path.of(arguments.text("backup-key-file")) : null);
     }

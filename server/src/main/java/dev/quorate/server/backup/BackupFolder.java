@@ -118,6 +118,16 @@ public final class BackupFolder implements BackupStore.Local {
                 .min(String::compareTo);
     }
 
+    /** Fails if a directory has backups of a bucket. A restore would miss them, and they may be the latest. */
+    public static void requireNoBucketObjects(Path folder) throws IOException {
+        for (String name : names(folder)) {
+            if (BackupName.millisOf(name) >= 0 && !BackupName.isPlain(name)) {
+                throw new IOException(folder.resolve(name) + " is an object of a bucket, which cannot be restored from"
+                        + " a directory: copy the whole directory to a bucket, and name the URL of that");
+            }
+        }
+    }
+
     private static List<String> names(Path folder) throws IOException {
         if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
             return List.of();

@@ -85,6 +85,9 @@ public final class InitialSnapshots {
             if (setting != null && Files.notExists(setting)) {
                 found.add(KnownSnapshot.withoutContent(setting.toString(), Kind.MISSING));
             } else if (setting == null || Files.isDirectory(setting)) {
+                if (setting != null) {
+                    BackupFolder.requireNoBucketObjects(setting);
+                }
                 addBackups(location, Kind.BACKUP, found);
                 if (found.isEmpty()) {
                     addAnyFile(found);

@@ -63,7 +63,7 @@ public final class BackupFetch {
     }
 
     /** Opens a directory or the URL of a bucket. Throws {@link IllegalArgumentException} for an invalid argument. */
-    public static BackupStore open(String location, @Nullable Path keyFile) {
+    public static BackupStore open(String location, @Nullable Path keyFile) throws IOException {
         if (BackupConfig.isUrl(location)) {
             ConfigRules.checkBucket("the location", location);
             return BackupBucket.open(location, keyFile, Adapters.INSTALLED);
@@ -71,7 +71,9 @@ public final class BackupFetch {
             String shown =
                     location.matches("(?s)|.*[@?].*") ? "the location" : location; // a mistyped URL with a secret
             throw new IllegalArgumentException(shown + " is neither a directory nor a URL like s3://BUCKET/PREFIX");
-        } else if (keyFile != null) {
+        }
+        BackupFolder.requireNoBucketObjects(Path.of(location));
+        if (keyFile != null) {
             throw new IllegalArgumentException("--backup-key-file needs a bucket: a directory is not encrypted");
         }
         return new BackupFolder(Path.of(location), SnapshotFormats.find());

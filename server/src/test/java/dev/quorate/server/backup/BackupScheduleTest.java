@@ -136,6 +136,10 @@ class BackupScheduleTest {
 
     @BeforeEach
     void create() {
+        createWith(new BackupFolder(work.resolve("backups"), new TextSnapshots(), 1, () -> 0));
+    }
+
+    private void createWith(BackupStore store) {
         Clock clock = new Clock() {
             @Override
             public long monotonicNanos() {
@@ -151,7 +155,7 @@ class BackupScheduleTest {
         schedule = new BackupSchedule(
                 new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2),
                 new Cluster(),
-                new BackupFolder(work.resolve("backups"), new TextSnapshots(), 1, () -> 0),
+                store,
                 new HistoryExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9),
                 null,
                 new BackupSchedule.Platform(clock, metrics, Runnable::run, TimeUnit.SECONDS.toNanos(1)));
@@ -213,6 +217,38 @@ class BackupScheduleTest {
         assertThat(work.resolve("backups").resolve(files().get(0))).hasContent(ROWS + "good");
         assertThat(count("success")).isEqualTo(1);
         assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(ROWS.length() + 4);
+    }
+
+    @Test
+    void aFollowerReportsThatItsKeysDoNotFitTheLatestBackupOfItsHistory() throws IOException {
+        MemoryBucket bucket = new MemoryBucket(10);
+        createWith(withKeys(bucket, 2));
+        upload(withKeys(bucket, 1), new BackupHistory(8, 0, 0, Map.of(), Map.of()));
+        pass(Duration.ofMinutes(1));
+        assertThat(schedule().problems())
+                .as("another cluster may have another key")
+                .isEmpty();
+
+        upload(withKeys(bucket, 1), HISTORY);
+        pass(Duration.ofMinutes(1));
+        assertThat(schedule().problems()).singleElement().asString().contains("no key fits");
+
+        createWith(new BackupBucket(bucket, null));
+        pass(Duration.ZERO);
+        assertThat(schedule().problems()).singleElement().asString().contains("is encrypted");
+
+        createWith(withKeys(bucket, 2, 1));
+        pass(Duration.ZERO);
+        assertThat(schedule().problems()).isEmpty();
+    }
+
+    private static BackupStore withKeys(MemoryBucket bucket, Integer... keys) {
+        return new BackupBucket(bucket, new MemoryBucket.Keys(List.of(keys)));
+    }
+
+    private static void upload(BackupStore store, BackupHistory writer) throws IOException {
+        String name = store.put(List.of(OTHER).iterator(), out -> {});
+        new BackupCatalog(store).addRecord(name, BackupContent.NONE, new BackupOrigin(writer, OWNER, 1, true));
     }
 
     @Test

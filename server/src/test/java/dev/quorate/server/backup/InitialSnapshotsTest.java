@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
 import dev.quorate.server.node.Position;
+import dev.quorate.server.offline.BackupFetch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,15 @@ class InitialSnapshotsTest {
     void findsNothingInAnEmptyDirectory() throws IOException {
         Files.createDirectory(folder.resolve("lost+found"));
         assertThat(find(folder)).isEmpty();
+    }
+
+    @Test
+    void restoresNoOlderBackupBesideTheCopyOfABucket() throws IOException {
+        backup(1, 5);
+        Path object = Files.createFile(folder.resolve("backup-2026-05-02T06-00-00Z-0123456789abcdef.db.gz.age"));
+        assertThatThrownBy(() -> find(folder)).hasMessageContaining(object + " is an object of a bucket");
+        assertThatThrownBy(() -> BackupFetch.open(folder.toString(), folder.resolve("key")))
+                .hasMessageContaining(object + " is an object of a bucket");
     }
 
     @Test
