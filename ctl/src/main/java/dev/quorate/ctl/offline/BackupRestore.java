@@ -77,7 +77,6 @@ final class BackupRestore {
         Path parent = Path.of(arguments.isSet("temp-dir") ? arguments.text("temp-dir") : usual);
         LiveHash cluster = arguments.isSet("endpoints") ? new LiveHash(arguments, console) : null;
         run(parent, (histories, point, scratch) -> {
-            histories.others().forEach(this::warn);
             if (cluster != null && time == null) {
                 cluster.prefetch(
                         arguments.isSet("rev")
@@ -110,6 +109,7 @@ final class BackupRestore {
             try (BackupStore store = BackupCommands.open(arguments)) {
                 BackupHistories histories = new BackupHistories(store);
                 RestorePoint point = choose(histories);
+                histories.others().forEach(this::warn); // they may have later writes
                 Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");
                 try {
                     console.user().onEnd(() -> {

@@ -201,6 +201,9 @@ class BackupCommandsTest {
 
         assertThat(fail("backup verify DIR/backups", 1)).contains("cannot read its record");
         assertThat(succeed("backup fetch DIR/backups DIR/state.db")).contains("restored revision 4 ");
+
+        Path later = Files.writeString(work.resolve("backups/backup-2999-01-01T00-00-00Z.db"), "");
+        assertThat(run("backup fetch DIR/backups DIR/older.db").err()).contains(later + " has no record");
     }
 
     @Test
