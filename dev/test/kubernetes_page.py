@@ -384,8 +384,14 @@ class Bucket:
         return f"curl -fsS --max-time 20 {url} | awk -v v=0 '{program}'"
 
     def await_archive(self) -> None:
-        eventually("kubectl exec quorate-0 -- /chart/backup verify")
+        revision = json.loads(self.call("range", key=encoded("a")))["header"]["revision"]
+        eventually(
+            f"""kubectl exec quorate-0 -- /chart/backup list -w json | grep -E '"lastRevision": *"?{revision}\\b'"""
+        )
         eventually(self.metric("quorate_backup_log_unarchived_seconds", "v == 0"))
+
+    def spans(self) -> list[dict[str, object]]:
+        return list(json.loads(run("kubectl exec quorate-0 -- /chart/backup list -w json"))["spans"])
 
     def lose_everything(self) -> None:
         """Deletes the namespace and its volumes, and creates it anew. The members cannot upload while they stop."""
@@ -423,7 +429,7 @@ class Bucket:
         with step("delete the namespace with all its volumes, and install again"):
             self.write("last")
             self.await_archive()
-            (span,) = json.loads(run("kubectl exec quorate-0 -- /chart/backup list -w json"))["spans"]
+            (span,) = self.spans()
             assert span["backups"] == 1 and span["firstRevision"] == 1, f"a full backup has some of the writes: {span}"
             self.lose_everything()
             follow("install with a bucket")
@@ -442,6 +448,8 @@ class Bucket:
             follow("restore a time")
             follow("clear the snapshot")
             self.assert_all_writes()
+            self.await_archive()
+            run(f"kubectl exec quorate-0 -- /chart/backup verify --history {self.spans()[-1]['history']}")
         with step("wait with outdated values after a loss, and restore with the saved ones"):
             self.write("later")
             self.await_archive()
