@@ -12,6 +12,7 @@ import com.exceptionfactory.jagged.x25519.X25519KeyFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import dev.quorate.api.snapshot.ObjectStore;
+import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.text.FailureText;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -139,10 +140,10 @@ final class AgeEncryption implements ObjectStore.Encryption {
                     && (identities.size() == 1
                             || List.of(e.getSuppressed()).stream()
                                     .allMatch(UnsupportedRecipientStanzaException.class::isInstance));
-            throw new IOException(
-                    otherKey
-                            ? "no key in " + file + " decrypts the object; add the key that it was encrypted with"
-                            : CORRUPT + ", or it is not in the format of age");
+            throw otherKey
+                    ? new WrongKeyException(
+                            "no key in " + file + " decrypts the object; add the key that it was encrypted with")
+                    : new IOException(CORRUPT + ", or it is not in the format of age");
         }
     }
 

@@ -32,12 +32,25 @@ public interface ObjectStore extends AutoCloseable {
         void writeTo(OutputStream out) throws IOException;
     }
 
+    /** Thrown if an object needs a key that the reader does not have. */
+    final class WrongKeyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public WrongKeyException(String message) {
+            super(message);
+        }
+    }
+
     /** Encrypts objects with one key, and decrypts them with any of several. Thread-safe. */
     interface Encryption {
         /** Returns a stream whose {@code close} writes the end of the encrypted form, and closes {@code out}. */
         OutputStream encrypt(OutputStream out) throws IOException;
 
-        /** Returns a stream that fails with an {@link IOException} if the object is truncated or altered. */
+        /**
+         * Returns a stream that fails with an {@link IOException} if the object is truncated or altered.
+         *
+         * @throws WrongKeyException if no key fits
+         */
         InputStream decrypt(InputStream in) throws IOException;
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.api.snapshot.ObjectStore.Content;
 import dev.quorate.api.snapshot.ObjectStore.Encryption;
 import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.ObjectStore.Page;
+import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,7 +111,7 @@ public final class BackupBucket implements BackupStore {
     public InputStream get(String name) throws IOException {
         boolean encrypted = name.endsWith(ENCRYPTED);
         if (encrypted && keys == null) {
-            throw new IOException(locate(name) + " is encrypted: pass its key with --backup-key-file");
+            throw new WrongKeyException(locate(name) + " is encrypted: pass its key with --backup-key-file");
         }
         InputStream in = objects.get(name);
         try {

@@ -128,7 +128,7 @@ final class ArchiveLog {
         Random random = world.random;
         Bytes key = Bytes.utf8("k" + random.nextInt(6));
         Bytes value = Bytes.utf8("v" + world.nextSerial());
-        long lease = 1 + random.nextInt(3);
+        long lease = 1L + random.nextInt(3);
         PutRequest put = PutRequest.of(key, value);
         Command<?> command = switch (random.nextInt(16)) {
             case 0 -> new Command.DeleteRange(DeleteRangeRequest.of(KeyRange.single(key)));

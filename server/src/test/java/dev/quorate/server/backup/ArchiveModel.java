@@ -374,6 +374,15 @@ final class ArchiveModel {
         long backups = rules.backupsWritten;
         int seconds = 0;
         for (; seconds < 2 || !rules.isComplete(leader) || ArchiveRules.gauge(leader) > 0; seconds++) {
+            if (leader.schedule.problems().toString().contains("this member writes no backups")) {
+                oldestKey = 1; // the operator gives it all keys
+                Cluster cluster = running.get(0);
+                int place = cluster.members.indexOf(leader);
+                new ArchiveMember(this, cluster, place, leader.id, leader.history.get(), leader.dropped);
+                elect(cluster, place);
+                checkProgress();
+                return;
+            }
             boolean waitsForBackup = !rules.isComplete(leader) && seconds >= PROGRESS_SECONDS;
             require(seconds < RETRY_SECONDS + PROGRESS_SECONDS, ArchiveRules.PROGRESS, leader.schedule.problems());
             step(seconds == 0);

@@ -77,7 +77,7 @@ final class ArchiveRestores {
         try {
             fetchRevision(location, span.history(), revision);
         } catch (SnapshotException e) {
-            world.require(!sound, "each revision of a span can be restored", e.getMessage());
+            world.require(!sound, "each revision of a span can be restored", FailureText.of(e));
         }
         if (world.oneIn(3)) {
             bootstrap();
@@ -104,7 +104,7 @@ final class ArchiveRestores {
                     ArchiveRules.PROGRESS,
                     last.index);
         } catch (SnapshotException e) {
-            world.require(location.wasDamaged, ArchiveRules.PROGRESS, e.getMessage());
+            world.require(location.wasDamaged, ArchiveRules.PROGRESS, FailureText.of(e));
         }
     }
 

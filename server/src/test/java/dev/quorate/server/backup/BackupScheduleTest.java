@@ -242,6 +242,23 @@ class BackupScheduleTest {
         assertThat(schedule().problems()).isEmpty();
     }
 
+    @Test
+    void aLeaderWithoutTheKeyOfTheLatestBackupWritesNothing() throws IOException {
+        MemoryBucket bucket = new MemoryBucket(10);
+        upload(withKeys(bucket, 1), HISTORY);
+        leader = true;
+        for (BackupStore store : List.of(withKeys(bucket, 2), new BackupBucket(bucket, null))) {
+            createWith(store);
+            pass(Duration.ofMinutes(10));
+            assertThat(history.get().serial()).as("backups that were begun").isZero();
+            assertThat(schedule().problems()).singleElement().asString().contains("a new prefix");
+        }
+
+        createWith(withKeys(bucket, 2, 1));
+        pass(Duration.ofMinutes(1));
+        assertThat(history.get().serial()).isPositive();
+    }
+
     private static BackupStore withKeys(MemoryBucket bucket, Integer... keys) {
         return new BackupBucket(bucket, new MemoryBucket.Keys(List.of(keys)));
     }

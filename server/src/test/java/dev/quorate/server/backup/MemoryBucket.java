@@ -33,8 +33,9 @@ class MemoryBucket implements ObjectStore {
 
         @Override
         public InputStream decrypt(InputStream in) throws IOException {
-            if (!numbers.contains(in.read())) {
-                throw new IOException("no key fits");
+            int number = in.read();
+            if (!numbers.contains(number)) {
+                throw number < 1 ? new IOException("it is corrupt") : new WrongKeyException("no key fits");
             }
             return in;
         }
