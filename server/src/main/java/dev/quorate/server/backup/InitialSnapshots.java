@@ -95,7 +95,8 @@ public final class InitialSnapshots {
             } else {
                 found.add(readNamed(setting));
             }
-            if (own != null && !own.locate("").equals(location.locate(""))) {
+            // Two buckets have equal names if only their endpoints differ.
+            if (own != null && (own.isRemote() || !own.locate("").equals(location.locate("")))) {
                 addBackups(own, Kind.PROTECTED, found);
             }
             return found;

@@ -52,6 +52,16 @@ class BackupBucketTest extends BackupStoreContract {
         assertThat(point.entriesMax()).isEqualTo(10);
     }
 
+    @Test
+    void seedsReadTheirOwnBucketAlsoIfOnlyItsEndpointDiffers() throws IOException {
+        addBackup(10, true);
+        BackupStore former = new BackupBucket(new MemoryBucket(10), null);
+        assertThat(former.locate("")).isEqualTo(store(1).locate(""));
+        assertThat(new InitialSnapshots(former, store(1), new TextSnapshots(), ArchiveModel.OWNER).find())
+                .extracting(KnownSnapshot::revision)
+                .containsExactly(10L);
+    }
+
     private void addBackup(long index, boolean scheduled) throws IOException {
         new BackupCatalog(store(1))
                 .addRecord(

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ class BackupScheduleTest {
     private Instant now = Instant.parse("2026-05-01T06:00:00Z");
     private boolean recovered;
     private boolean leader;
+    private Executor worker = Runnable::run;
     private List<Long> others = List.of(2L, 3L);
     private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
@@ -158,7 +160,7 @@ class BackupScheduleTest {
                 store,
                 new HistoryExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9),
                 null,
-                new BackupSchedule.Platform(clock, metrics, Runnable::run, TimeUnit.SECONDS.toNanos(1)));
+                new BackupSchedule.Platform(clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)));
     }
 
     private BackupSchedule schedule() {
@@ -257,6 +259,40 @@ class BackupScheduleTest {
         createWith(withKeys(bucket, 2, 1));
         pass(Duration.ofMinutes(1));
         assertThat(history.get().serial()).isPositive();
+    }
+
+    @Test
+    void aFailedReadDoesNotEndTheRefusalOfAWrongKey() throws IOException {
+        MemoryBucket bucket = new MemoryBucket(10);
+        upload(withKeys(bucket, 1), HISTORY);
+        leader = true;
+        createWith(withKeys(bucket, 2));
+        pass(Duration.ofMinutes(10));
+        bucket.objects.replaceAll((name, bytes) -> name.endsWith(".age") ? new byte[0] : bytes);
+        pass(Duration.ofMinutes(10));
+        assertThat(history.get().serial()).as("backups that were begun").isZero();
+    }
+
+    @Test
+    void aRecoveredLeaderNeedsTheKeyOfItsAncestor() throws IOException {
+        MemoryBucket bucket = new MemoryBucket(10);
+        upload(withKeys(bucket, 1), HISTORY);
+        leader = true;
+        createWith(new BackupBucket(bucket, null));
+        history.forkAt(Position.START);
+        pass(Duration.ofMinutes(10));
+        assertThat(history.get().id()).isNotEqualTo(HISTORY.id());
+        assertThat(schedule().problems()).singleElement().asString().contains("a new prefix");
+    }
+
+    @Test
+    void aNewLeaderWhoseLocationHangsIsOverdue() {
+        worker = task -> {};
+        create();
+        leader = true;
+        pass(Duration.ZERO);
+        pass(INTERVAL.multipliedBy(3));
+        assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_OVERDUE::is);
     }
 
     private static BackupStore withKeys(MemoryBucket bucket, Integer... keys) {
