@@ -161,6 +161,9 @@ final class BackupRestore {
         if (time != null
                 && time.toInstant().toEpochMilli() > end(histories, point).millis()) {
             warn("the history ends before --time: the cluster was idle, or its later writes are not archived");
+        } else if (time != null && time.toInstant().toEpochMilli() - reached.millis() > 60_000) {
+            warn("this state is over a minute older than --time: the cluster was idle, or a later leader has archived"
+                    + " the next writes without their times; --rev reaches those");
         }
         return reached;
     }
