@@ -41,9 +41,11 @@ public interface LogReader {
     /**
      * Returns how far the log is durable. A leader may apply entries before its own disk has them.
      *
-     * @return index of the last durable entry
+     * @return index of the last durable entry; 0 if that is not known, which is the default
      */
-    long durableIndex();
+    default long durableIndex() {
+        return 0;
+    }
 
     /**
      * Returns the term of a committed entry, if that is known without reading.
