@@ -9,8 +9,8 @@
 
   <properties>
     <module.name>dev.quorate.server</module.name>
-    <!-- SystemClock is the only class that reads the system clock -->
-    <forbidden.excluded>dev/quorate/server/runtime/SystemClock.class</forbidden.excluded>
+    <!-- SystemClock is the only class that reads the system clock. MemberStart writes to stderr while logging is off. -->
+    <forbidden.excluded>dev/quorate/server/runtime/SystemClock.class,dev/quorate/server/embed/MemberStart.class</forbidden.excluded>
   </properties>
 
   <dependencies>

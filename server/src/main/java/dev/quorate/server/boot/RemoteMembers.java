@@ -103,7 +103,10 @@ final class RemoteMembers {
 
     /** Returns the configuration with the initial members that discovery finds. */
     MemberConfig discover(MemberConfig config) {
-        return waits.await(() -> DiscoveredCluster.resolve(config, adapters));
+        waits.setAwaited("the discovery of the other members");
+        MemberConfig found = waits.await(() -> DiscoveredCluster.resolve(config, adapters));
+        waits.setAwaited("");
+        return found;
     }
 
     /** Calls the autopilot of an instance. Does not block. */

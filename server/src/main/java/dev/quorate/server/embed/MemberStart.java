@@ -3,6 +3,7 @@ package dev.quorate.server.embed;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;
@@ -11,21 +12,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.slf4j.Logger;
 
 /**
- * A start that its caller can interrupt or limit in time. It runs on a thread of its own, so that the interrupt of the
- * caller closes no file.
+ * A startup that ends at an interrupt of its caller, at a timeout or at the shutdown of the JVM, and that reports a
+ * long wait. It runs on a thread of its own, so that the interrupt of the caller closes no file.
  */
 final class MemberStart {
     static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
+    private static final Logger LOG = Logs.of(MemberStart.class);
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    /** A shorter wait is normal, and a shutdown hook may itself open a store. */
+    private static final int LONG_WAIT_SECONDS = 3;
+
+    private static final int REPORT_INTERVAL_SECONDS = 30;
+
     private final StartWaits waits = new StartWaits();
     private final CompletableFuture<RunningMember> launched;
+    private final BooleanSupplier shuttingDown;
 
     MemberStart(Function<StartWaits, RunningMember> launch) {
+        this(launch, MemberStart::isJvmShuttingDown);
+    }
+
+    MemberStart(Function<StartWaits, RunningMember> launch, BooleanSupplier shuttingDown) {
+        this.shuttingDown = shuttingDown;
         launched =
                 CompletableFuture.supplyAsync(() -> launch.apply(waits), task -> runOnNewThread("quorate-start", task));
+    }
+
+    /** Unlike a shutdown hook, this also detects a shutdown that began before the startup. */
+    static boolean isJvmShuttingDown() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
     }
 
     static void runOnNewThread(String name, Runnable task) {
@@ -46,7 +72,7 @@ final class MemberStart {
 
     private RunningMember await(CompletableFuture<?> goal, Duration limit) {
         try {
-            goal.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+            poll(goal, TimeUnit.NANOSECONDS.convert(limit));
             return launched.join();
         } catch (InterruptedException e) {
             abandon();
@@ -71,6 +97,42 @@ final class MemberStart {
             throw asItIs && cause instanceof RuntimeException known
                     ? known
                     : new BootException(FailureText.of(cause), cause);
+        }
+    }
+
+    /**
+     * Waits a second at a time. A shutdown hook may be waiting for the caller, as Spring's does, so a shutdown ends it.
+     */
+    private void poll(CompletableFuture<?> goal, long limitNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long waited = 0; // seconds, without the work on the disk
+        for (long left = limitNanos; ; left -= SECOND) {
+            try {
+                goal.get(Math.min(left, SECOND), TimeUnit.NANOSECONDS);
+                return;
+            } catch (TimeoutException e) {
+                if (left <= SECOND) {
+                    throw e;
+                }
+            }
+            if ((launched.isDone() || waits.isWaiting()) && ++waited >= LONG_WAIT_SECONDS) {
+                if (shuttingDown.getAsBoolean()) {
+                    String text = "the JVM is shutting down, so the member no longer waits for " + awaited();
+                    abandon();
+                    throw new BootException(text);
+                } else if (waited % REPORT_INTERVAL_SECONDS == LONG_WAIT_SECONDS) {
+                    report("the startup of the embedded member has waited " + waited + " s for " + awaited());
+                }
+            }
+        }
+    }
+
+    /** Spring Boot discards all log messages until it has read its configuration, which may be in this store. */
+    private static void report(String text) {
+        if (LOG.isWarnEnabled()) {
+            LOG.warn(text);
+        } else {
+            System.err.println("Quorate: " + text);
         }
     }
 

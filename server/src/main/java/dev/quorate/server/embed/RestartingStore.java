@@ -14,6 +14,7 @@ import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.spi.Store;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,16 +53,16 @@ final class RestartingStore {
     /** Starts the first member, and waits until it is ready. */
     static Store open(Function<StartWaits, RunningMember> launch, Duration limit, LongSupplier nanos) {
         RestartingStore store = new RestartingStore(launch, nanos);
-        store.startMember(limit);
+        store.startMember(limit, MemberStart::isJvmShuttingDown);
         return new Store(
                 store.services.services(), false, store::close, () -> store.outage.get(), () -> store.retentions.get());
     }
 
     /** Waits until a member is ready. Returns false if the store was closed instead. */
-    private boolean startMember(Duration limit) {
+    private boolean startMember(Duration limit, BooleanSupplier shuttingDown) {
         long begin = nanos.getAsLong();
         Duration left = limit;
-        for (MemberStart next = nextStart(); next != null; next = nextStart()) {
+        for (MemberStart next = nextStart(shuttingDown); next != null; next = nextStart(shuttingDown)) {
             try {
                 return attach(next.awaitReady(left));
             } catch (BootException e) {
@@ -74,11 +75,11 @@ final class RestartingStore {
         return false;
     }
 
-    private synchronized @Nullable MemberStart nextStart() {
+    private synchronized @Nullable MemberStart nextStart(BooleanSupplier shuttingDown) {
         if (closed) {
             return null;
         }
-        MemberStart next = new MemberStart(launch);
+        MemberStart next = new MemberStart(launch, shuttingDown);
         start = next;
         outage = () -> "the restart of the embedded member waits for " + next.awaited();
         return next;
@@ -106,7 +107,7 @@ final class RestartingStore {
         LOG.warn(text);
         try {
             stopMember(new EtcdException(StatusCode.UNAVAILABLE, text), "", false);
-            if (startMember(MemberStart.UNLIMITED)) {
+            if (startMember(MemberStart.UNLIMITED, () -> false)) { // only closing the store ends a restart
                 LOG.info("the embedded member has restarted");
             }
         } catch (RuntimeException | Error e) {

@@ -39,6 +39,10 @@ public final class StartWaits {
         }
     }
 
+    public synchronized boolean isWaiting() {
+        return waiting != null;
+    }
+
     private synchronized void setWaiting(@Nullable Thread thread) {
         waiting = abandoned ? null : thread;
         if (abandoned) {
