@@ -11,10 +11,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,7 @@ final class ConfigPrefix {
     private @Nullable View view;
     private volatile @Nullable String end; // why the view has ended
     private Map<String, Parsed> keys = Map.of();
+    private final Set<Entry> skipped = new HashSet<>(); // with their revisions, so a new write takes effect
 
     /** The latest bytes of a key, and the last properties that it had; these are older if the bytes are not valid. */
     private record Parsed(Bytes bytes, List<MapPropertySource> sources) {}
@@ -98,24 +102,39 @@ final class ConfigPrefix {
         }
     }
 
+    /** Returns the keys that apply to the environment, without the skipped values. */
+    List<Entry> entries(Environment environment) {
+        return (view == null ? Stream.<Entry>empty() : view.snapshot().entries().stream())
+                .filter(entry -> prefix.endsWith("/") ? !entry.key().endsWith("/") : prefix.equals(entry.key()))
+                .filter(entry -> rank(entry.key(), environment) >= 0 && !skipped.contains(entry))
+                .toList();
+    }
+
+    /** Skips the current value of a key. */
+    void skip(Entry entry) {
+        skipped.add(entry);
+    }
+
     /** Takes over the state of the view, and reports each new value that is not valid. */
     void read(Environment environment, Consumer<String> problems) {
+        readKeys(environment, (key, problem) -> problems.accept(problem));
+    }
+
+    /** Like {@link #read}, but reports the key before each problem. */
+    void readKeys(Environment environment, BiConsumer<String, String> problems) {
         if (view == null) {
             return;
         }
         Map<String, Parsed> next = new HashMap<>();
-        for (Entry entry : view.snapshot().entries()) {
+        for (Entry entry : entries(environment)) {
             String key = entry.key();
-            if (key.endsWith("/") || (!prefix.endsWith("/") && !key.equals(prefix)) || rank(key, environment) < 0) {
-                continue;
-            }
             Parsed parsed = keys.get(key);
             if (parsed == null || !parsed.bytes.equals(entry.bytes())) {
                 List<MapPropertySource> sources = parsed == null ? List.of() : parsed.sources;
                 try {
                     sources = parse(key, entry.bytes().toArray(), environment);
                 } catch (IllegalArgumentException e) {
-                    problems.accept("the key " + key.replaceAll("\\p{Cntrl}", "?") + " " + e.getMessage());
+                    problems.accept(key, "the key " + key.replaceAll("\\p{Cntrl}", "?") + " " + e.getMessage());
                 }
                 parsed = new Parsed(entry.bytes(), sources);
             }
@@ -149,7 +168,7 @@ final class ConfigPrefix {
     }
 
     boolean isEmpty() {
-        return keys.isEmpty();
+        return keys.isEmpty() && skipped.isEmpty();
     }
 
     /** Returns the documents and then the single values. They stay apart, so that a list replaces a whole list. */

@@ -3,16 +3,27 @@ package dev.quorate.spring;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.builder.ParentContextApplicationContextInitializer;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.logging.DeferredLog;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.Ordered;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Reads the imports of one application, and hands their store to the context, or closes it if the start fails. */
@@ -22,6 +33,7 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
     private @Nullable ImportedStore imported;
     private Consumer<ConfigurableEnvironment> processors = environment -> {};
     private boolean loaded;
+    private boolean started;
 
     /** After Boot has loaded the files, and before it configures logging. */
     @Override
@@ -35,18 +47,25 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
             sources = new ConfigEnvironment();
         } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
             imported = null;
+            started = false;
             processors = new ConfigProcessors(prepared, log);
-            loaded = load(prepared.getEnvironment(), false);
+            loaded = load(prepared.getEnvironment(), () -> parentOf(prepared.getSpringApplication()), false);
         } else if (event instanceof ApplicationContextInitializedEvent initialized) {
             log.switchTo(ConfigStartup.class);
             // An initializer or a test may have set the URL by now.
-            if (!loaded && !load(initialized.getApplicationContext().getEnvironment(), true)) {
+            ConfigurableApplicationContext context = initialized.getApplicationContext();
+            if (!loaded && !load(context.getEnvironment(), context::getParent, true)) {
                 log.warn("Nothing is imported from Quorate, because quorate.url is not set");
             }
             if (imported != null) {
-                imported.joinTo(initialized.getApplicationContext());
+                imported.joinTo(context);
             }
+        } else if (event instanceof ApplicationReadyEvent) {
+            started = true; // a later failure is that of a child context
         } else if (event instanceof ApplicationFailedEvent failed && imported != null) {
+            if (!started) {
+                imported.remedy().ifPresent(remedy -> advise(remedy, failed.getException()));
+            }
             // An active context closes the store itself, after the beans that use it.
             if (failed.getApplicationContext() == null
                     || !failed.getApplicationContext().isActive()) {
@@ -55,18 +74,43 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
         }
     }
 
+    /** Boot's failure analysis omits the stack trace, and logging may not work yet, so the remedy goes to both. */
+    private static void advise(String remedy, Throwable failure) {
+        LogFactory.getLog(ConfigStartup.class).error(remedy);
+        failure.addSuppressed(new QuorateSettingsException(remedy, remedy));
+    }
+
+    /** Returns the parent that the context will get. Only the initializers of Boot and Spring Cloud know it yet. */
+    @SuppressWarnings("unchecked") // both initializers accept any context
+    private static @Nullable ApplicationContext parentOf(SpringApplication application) {
+        GenericApplicationContext probe = new GenericApplicationContext();
+        for (ApplicationContextInitializer<?> initializer : application.getInitializers()) {
+            if (initializer instanceof ParentContextApplicationContextInitializer
+                    || initializer.getClass().getName().endsWith(".BootstrapApplicationListener$AncestorInitializer")) {
+                ((ApplicationContextInitializer<ConfigurableApplicationContext>) initializer).initialize(probe);
+            }
+        }
+        return probe.getParent();
+    }
+
     /** Returns false if there is an import, but no URL. */
-    private boolean load(ConfigurableEnvironment environment, boolean lastChance) {
+    private boolean load(
+            ConfigurableEnvironment environment, Supplier<@Nullable ApplicationContext> parent, boolean lastChance) {
         List<ConfigLocations.Place> places = ConfigLocations.in(environment);
         if (places.isEmpty()) {
             return true;
         }
         boolean needed = lastChance && places.stream().anyMatch(place -> !place.optional);
-        if (!needed && QuorateProperties.of(environment).url().isBlank()) {
+        QuorateProperties properties = QuorateProperties.of(environment);
+        if (SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)
+                && (properties.embedded() || properties.url().isBlank())) {
+            log.info("AOT processing opens no embedded store, so stored properties do not affect which beans exist");
+            return true;
+        } else if (!needed && properties.url().isBlank()) {
             return false;
         }
         sources.processed(environment, processors);
-        imported = new ImportedStore(places, sources, environment);
+        imported = new ImportedStore(places, sources, environment, parent.get());
         imported.load(environment, log);
         return true;
     }

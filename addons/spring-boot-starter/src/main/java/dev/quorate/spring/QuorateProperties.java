@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -38,7 +39,8 @@ record QuorateProperties(
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration timeLimit,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration startLimit,
-        @DefaultValue("locks/") String lockPrefix) {
+        @DefaultValue("locks/") String lockPrefix,
+        @DefaultValue List<String> skipKeys) {
 
     /** Binds the properties, also if the URL is a list. */
     static QuorateProperties of(Environment environment) {
@@ -63,7 +65,8 @@ record QuorateProperties(
                 bound.timeLimit,
                 bound.ttl,
                 bound.startLimit,
-                bound.lockPrefix);
+                bound.lockPrefix,
+                bound.skipKeys);
     }
 
     /** Returns the properties that {@link #open} uses, with unresolved placeholders, which may be random. */
@@ -90,7 +93,7 @@ record QuorateProperties(
         }
     }
 
-    private boolean embedded() {
+    boolean embedded() {
         return hasScheme("mem:") || hasScheme("file:");
     }
 
