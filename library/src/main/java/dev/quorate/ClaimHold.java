@@ -3,19 +3,21 @@ package dev.quorate;
 
 import dev.quorate.api.model.Compare;
 import dev.quorate.recipe.Claim;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An acquired claim, as the user sees it. */
 final class ClaimHold implements Hold {
     private final Claim claim;
-    private final long limitNanos;
+    private final Client client;
     private final CompletionStage<Void> lost;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     ClaimHold(Claim claim, Tenure tenure) {
         this.claim = claim;
-        limitNanos = tenure.context.client().limitNanos;
+        client = tenure.context.client();
         lost = tenure.forUser(claim.lost());
     }
 
@@ -40,6 +42,12 @@ final class ClaimHold implements Hold {
     }
 
     @Override
+    public Hold expireAfter(Duration time) {
+        claim.expireAfter(TimeUnit.NANOSECONDS.convert(Arguments.present(time, "maximum hold time")));
+        return this;
+    }
+
+    @Override
     public void close() {
         if (closed.getAndSet(true)) {
             return;
@@ -47,7 +55,7 @@ final class ClaimHold implements Hold {
         if (!claim.release()) {
             throw new HoldLostException(this + " was lost before it was closed");
         }
-        Tenure.await(claim.revoked(), limitNanos);
+        client.cleanup.await(claim.revoked(), client.limitNanos);
     }
 
     @Override

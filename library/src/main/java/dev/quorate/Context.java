@@ -16,6 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Environment of the calls and recipes of one {@link Quorate}. Each namespace has its own. Thread-safe. */
 final class Context {
+    /**
+     * A longer wait uses a timer instead of a timeout. On shutdown, Spring interrupts a thread that is still starting
+     * the application only if its state is {@code WAITING}, and not {@code TIMED_WAITING}.
+     */
+    private static final long TIMED_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     private final Client client;
     private final Namespace namespace;
     private final Services services;
@@ -150,6 +157,16 @@ final class Context {
     /** Like {@link #await(CompletableFuture)}, but the end of a time cancels the future too. */
     <T> T await(CompletableFuture<T> future, long nanos) throws InterruptedException, TimeoutException {
         try {
+            if (nanos > TIMED_WAIT_NANOS_MAX && !future.isDone()) {
+                CompletableFuture<Boolean> over = new CompletableFuture<>();
+                Future<?> timer = scheduler().schedule(() -> over.complete(true), Math.min(nanos, Long.MAX_VALUE / 4));
+                var unused = future.whenComplete((result, failure) -> {
+                    timer.cancel(false);
+                    over.complete(true);
+                });
+                over.get();
+                return future.get(0, TimeUnit.NANOSECONDS);
+            }
             return future.get(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException | TimeoutException e) {
             future.cancel(false);

@@ -7,8 +7,14 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 
 /**
@@ -21,33 +27,87 @@ import java.util.zip.CRC32;
 final class ExpiringPut {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private ExpiringPut() {}
+    private final Context context;
+    private final Bytes storedKey;
+    private final PutRequest request;
 
-    /** Returns the revision of the change. */
-    static long run(Context context, Bytes key, Bytes value, Duration ttl) {
-        PutRequest put = Txn.put(key, value).withPrevKv();
-        long whole = Arguments.positive(ttl, "TTL").toSeconds();
-        long seconds = ttl.toNanosPart() == 0 || whole == Long.MAX_VALUE ? whole : whole + 1;
-        context.requireOpen();
+    /** The TTL of the put at an index of the operations for success or for failure. */
+    record InTxn(boolean success, int index, long seconds) {}
+
+    /** Grants the lease. */
+    private ExpiringPut(Context context, PutRequest put, long seconds) {
+        this.context = context;
+        storedKey = context.storedKey(put.key());
         Leases leases = context.client().store.services().leases(); // a namespace would hide other keys of a lease
-        long mark = mark(context.storedKey(key));
         context.client().keyLeases.checkInTurn();
         // A grant changes no key, so it is repeated and fails like a read.
-        long lease = context.read(() -> leases.grant(new LeaseGrantRequest(seconds, newId(mark))))
+        long lease = context.read(() -> leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey)))))
                 .id();
-        PutResponse response;
+        request = put.withPrevKv().withLease(lease);
+    }
+
+    /** Rounds a TTL up. */
+    static long seconds(Duration ttl) {
+        long whole = Arguments.positive(ttl, "TTL").toSeconds();
+        return ttl.toNanosPart() == 0 || whole == Long.MAX_VALUE ? whole : whole + 1;
+    }
+
+    /** Returns the revision of the change. */
+    static long run(Context context, PutRequest put, long seconds) {
+        context.requireOpen();
+        ExpiringPut leased = new ExpiringPut(context, put, seconds);
+        PutResponse response = discardIfRejected(
+                List.of(leased),
+                () -> context.write(() -> context.services().kv().put(leased.request)));
+        leased.applied(response);
+        return response.header().revision();
+    }
+
+    /** Executes a transaction that writes, with a lease for each of its puts that has a TTL. */
+    static TxnResponse run(Context context, TxnRequest txn, List<InTxn> ttls) {
+        List<ExpiringPut> leased = new ArrayList<>();
+        TxnResponse response = discardIfRejected(leased, () -> {
+            List<RequestOp> success = new ArrayList<>(txn.success());
+            List<RequestOp> failure = new ArrayList<>(txn.failure());
+            for (InTxn ttl : ttls) {
+                List<RequestOp> branch = ttl.success ? success : failure;
+                ExpiringPut put = new ExpiringPut(context, (PutRequest) branch.get(ttl.index), ttl.seconds);
+                leased.add(put);
+                branch.set(ttl.index, put.request);
+            }
+            TxnRequest request = new TxnRequest(txn.compares(), success, failure);
+            return context.write(() -> context.services().kv().txn(request));
+        });
+        for (int i = 0; i < ttls.size(); i++) {
+            if (ttls.get(i).success == response.succeeded()) {
+                leased.get(i).applied((PutResponse) response.responses().get(ttls.get(i).index));
+            } else {
+                leased.get(i).discard();
+            }
+        }
+        return response;
+    }
+
+    /** After an unknown outcome the leases stay, because a revocation could delete a key before its time. */
+    private static <T> T discardIfRejected(List<ExpiringPut> leased, Supplier<T> write) {
         try {
-            response = context.write(() -> context.services().kv().put(put.withLease(lease)));
+            return write.get();
         } catch (QuorateException e) {
             if (!(e instanceof UnknownOutcomeException)) {
-                var unused = leases.revoke(lease);
+                leased.forEach(ExpiringPut::discard);
             }
             throw e;
         }
+    }
+
+    private void discard() {
+        context.client().keyLeases.discard(storedKey, request.lease());
+    }
+
+    private void applied(PutResponse response) {
         KeyValue before = response.prevKv();
-        long replaced = before != null && (before.lease() >>> Integer.SIZE) == mark ? before.lease() : 0;
-        context.client().keyLeases.attached(context.storedKey(key), lease, replaced);
-        return response.header().revision();
+        long replaced = before != null && (before.lease() >>> Integer.SIZE) == mark(storedKey) ? before.lease() : 0;
+        context.client().keyLeases.attached(storedKey, request.lease(), replaced);
     }
 
     /** Returns a positive number of 31 bits. */

@@ -2,6 +2,7 @@
 package dev.quorate;
 
 import dev.quorate.api.model.Compare;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apiguardian.api.API;
 
@@ -17,7 +18,8 @@ import org.apiguardian.api.API;
  *
  * <p>A hold has a lease of its own, which the client renews. It is lost when nine tenths of the
  * {@linkplain QuorateBuilder#ttl TTL} have passed since the last successful renewal was sent, when its key is deleted
- * or its lease revoked, or when its client is closed. A lost connection alone is no loss. A loss is final.
+ * or its lease revoked, after its {@linkplain #expireAfter maximum hold time}, or when its client is closed. A lost
+ * connection alone is no loss. A loss is final.
  *
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
  * {@link #guard}, and writes to other systems with {@link #token}.
@@ -44,8 +46,20 @@ public interface Hold extends AutoCloseable {
     CompletionStage<Void> lost();
 
     /**
-     * Gives up the hold, and waits until its key is deleted, at most for the time limit. After that the client goes on
-     * trying in the background. Further calls do nothing.
+     * Sets a maximum hold time, so that a stuck thread cannot keep a lock for ever. When the time has passed, this hold
+     * is lost, and the client deletes its key. The thread of a lock is not interrupted.
+     *
+     * @param time counted from now; replaces an earlier one, unless that has passed
+     * @return this hold
+     */
+    default Hold expireAfter(Duration time) {
+        throw new UnsupportedOperationException("this implementation of a hold lacks the method expireAfter");
+    }
+
+    /**
+     * Gives up the hold, and waits until its key is deleted, at most for the time limit. If the store does not answer,
+     * this and all other releases of the client wait for 3 s together. After that the client goes on trying in the
+     * background. Further calls do nothing.
      *
      * @throws HoldLostException if the hold had been lost
      */

@@ -74,6 +74,16 @@ final class KeyLeases {
         }
     }
 
+    /** Revokes a lease that was granted for a put that was not executed. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    void discard(Bytes storedKey, long id) {
+        CompletableFuture<?> revoked = services.leases()
+                .revoke(id)
+                .handle((done, failure) -> failure != null && known.add(new Lease(storedKey.compact(), id)));
+        pending.add(revoked);
+        var unused = revoked.thenRun(() -> pending.remove(revoked));
+    }
+
     /** Called after an operation that may have deleted or overwritten keys. */
     void written(Namespace namespace, RequestOp operation) {
         if (known.isEmpty()) {
@@ -139,8 +149,8 @@ final class KeyLeases {
     }
 
     /** Waits some time for the checks that have begun, and drops the rest. */
-    void close(long nanos) {
-        Tenure.await(CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new)), nanos);
+    void close(CleanupDeadline deadline, long nanos) {
+        deadline.await(CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new)), nanos);
         closed = true;
     }
 }

@@ -2,13 +2,18 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.LockQueues;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** One call of lock or tryLock. A waiter that loses its place enters the queue again, at its end. */
+/** One call of lock or tryLock. */
 final class Locking {
     /** Limit for the deletion of the key of a waiter that gives up, so that an outage does not keep the caller. */
     private static final long CLEANUP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -18,6 +23,8 @@ final class Locking {
 
     /** The same from the first lock call of a remote client on, which may have to load classes, connect and log in. */
     private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + hostName());
 
     private final Context context;
     private final Tenure tenure;
@@ -40,10 +47,8 @@ final class Locking {
         long cleanupNanos = CLEANUP_NANOS;
         try {
             hold = call.acquire(name, waitNanos);
-            return Optional.of(hold);
-        } catch (TimeoutException e) {
             cleanupNanos = waitNanos == 0 ? CLEANUP_NANOS : ANSWER_NANOS;
-            return Optional.empty();
+            return Optional.ofNullable(hold);
         } finally {
             if (hold == null) {
                 call.tenure.end(Math.min(cleanupNanos, context.client().limitNanos));
@@ -51,27 +56,42 @@ final class Locking {
         }
     }
 
-    private Hold acquire(Bytes name, long waitNanos) throws InterruptedException, TimeoutException {
+    private @Nullable Hold acquire(Bytes name, long waitNanos) throws InterruptedException {
         Client client = context.client();
         long firstNanos = client.firstLockNanos(startNanos);
         long leastNanos =
                 Math.max(ANSWER_NANOS, client.store.remote() ? firstNanos - startNanos + FIRST_ANSWER_NANOS : 0);
         long answerNanos =
                 waitNanos == 0 ? client.limitNanos : Math.max(waitNanos, Math.min(leastNanos, client.limitNanos));
-        while (true) {
-            Claim claim = tenure.claims.enqueue(context.services(), name, Bytes.EMPTY, () -> left(waitNanos) > 0);
-            try {
-                context.await(claim.entered(), left(answerNanos));
-                context.await(claim.acquired(), left(waitNanos));
-                context.requireOpen();
-                var unused = claim.revoked().whenComplete((done, failure) -> tenure.end(0));
-                return new ClaimHold(claim, tenure);
-            } catch (QuorateException e) {
-                context.requireOpen();
-                if (!e.is(EtcdError.MUTEX_SESSION_EXPIRED)) {
-                    throw e;
-                }
-            }
+        LockQueues.Target lock = new LockQueues.Target(context.storedKey(Bytes.EMPTY), name, PROCESS_NAME);
+        LockQueues.Waiter waiter =
+                tenure.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
+        try {
+            context.await(waiter.answered(), left(answerNanos));
+            context.await(waiter.ended(), left(waitNanos));
+        } catch (TimeoutException e) {
+            // A lock that has arrived meanwhile is still taken: under load, the first waiter is always at its timeout.
+        } catch (QuorateException e) {
+            context.requireOpen();
+            throw e;
+        }
+        Claim claim = waiter.leave();
+        context.requireOpen();
+        if (claim == null) {
+            return null;
+        }
+        var unused = claim.revoked().whenComplete((done, failure) -> tenure.end(0));
+        return new ClaimHold(claim, tenure);
+    }
+
+    private static String hostName() {
+        try {
+            Path ofLinux = Path.of("/proc/sys/kernel/hostname"); // needs no DNS lookup, which may take seconds
+            return Files.isReadable(ofLinux)
+                    ? Files.readString(ofLinux).strip()
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            return "unknown-host";
         }
     }
 

@@ -8,14 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
 /**
  * Locks of a store as {@link Lock}, reentrant for each thread and with independent names. Thread-safe.
  *
- * <p>Threads of one process wait in the queue of the store like any others, so the locks are fair, and an instance
- * remembers only those that are held. Two instances exclude each other like two processes, also on one thread, so a
- * program needs one for each prefix.
+ * <p>The locks are as {@linkplain Quorate#lock(String) fair} as those of the store, and an instance remembers only
+ * those that are held. Two instances exclude each other like two processes, also on one thread, so a program needs one
+ * for each prefix.
  *
  * <p>A lock can be {@linkplain Hold lost}. Its owner then gets {@link HoldLostException} when it locks again, and from
  * its last {@code unlock}. The locks have no conditions.
@@ -32,6 +33,7 @@ public final class NamedLocks {
 
     private final Quorate store;
     private final String prefix;
+    private final UnaryOperator<Hold> onAcquired;
 
     /** Only the thread of an entry reads or changes it. */
     private final Map<Owner, Held> held = new ConcurrentHashMap<>();
@@ -44,13 +46,33 @@ public final class NamedLocks {
     public NamedLocks(Quorate store, String prefix) {
         this.store = Arguments.present(store, "store");
         this.prefix = Arguments.present(prefix, "prefix");
+        onAcquired = hold -> hold;
+    }
+
+    /**
+     * Creates locks with a {@linkplain Hold#expireAfter maximum hold time}, which counts from a thread's outermost
+     * acquisition.
+     */
+    public NamedLocks(Quorate store, String prefix, Duration maxHoldTime) {
+        this.store = Arguments.present(store, "store");
+        this.prefix = Arguments.present(prefix, "prefix");
+        Arguments.positive(maxHoldTime, "maximum hold time");
+        onAcquired = hold -> hold.expireAfter(maxHoldTime);
     }
 
     /** Returns the lock with a name, which may be any text. This is cheap, and all results for a name are one lock. */
     public Lock get(String name) {
-        // In the store, the lock a would also wait for the lock a/b.
-        return new NamedLock(
-                prefix + Arguments.present(name, "name").replace("%", "%25").replace("/", "%2F"));
+        return new NamedLock(inStore(name));
+    }
+
+    /** Returns the {@linkplain Quorate#holder(String) holder} of the lock with a name, if it has one. */
+    public Optional<Entry> holder(String name) {
+        return store.holder(inStore(name));
+    }
+
+    /** In the store, the lock a would also wait for the lock a/b. */
+    private String inStore(String name) {
+        return prefix + Arguments.present(name, "name").replace("%", "%25").replace("/", "%2F");
     }
 
     /** Returns the number of locks that this instance remembers. */
@@ -111,7 +133,7 @@ public final class NamedLocks {
             Owner owner = new Owner(name, Thread.currentThread());
             Held before = held.get(owner);
             if (before == null) {
-                Optional<Hold> hold = acquisition.run();
+                Optional<Hold> hold = acquisition.run().map(onAcquired);
                 hold.ifPresent(acquired -> held.put(owner, new Held(acquired, 1)));
                 return hold.isPresent();
             } else if (!before.hold().isHeld()) {

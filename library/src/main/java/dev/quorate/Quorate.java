@@ -155,6 +155,23 @@ public interface Quorate extends AutoCloseable {
     boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next);
 
     /**
+     * Like {@link #compareAndSet(String, String, String)}, but the store deletes the new value after a
+     * {@linkplain #put(String, String, Duration) TTL}. If the key has another value, its TTL does not change.
+     */
+    default boolean compareAndSet(String key, @Nullable String expected, String next, Duration ttl) {
+        return compareAndSet(
+                Arguments.key(key),
+                expected == null ? null : Arguments.utf8(expected, "expected value"),
+                Arguments.utf8(next, "value"),
+                ttl);
+    }
+
+    /** Like {@link #compareAndSet(String, String, String, Duration)}, for bytes. */
+    default boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next, Duration ttl) {
+        throw lacks("compareAndSet with a TTL");
+    }
+
+    /**
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
      * called again with the new entry, as often as it takes. The change is never applied twice: after an
      * {@link UnknownOutcomeException} it was applied once or not at all.
@@ -242,8 +259,9 @@ public interface Quorate extends AutoCloseable {
     }
 
     /**
-     * Waits for a lock, in the order of arrival and through any outage. A waiter that loses its lease or its key enters
-     * the queue again. An interrupt leaves no key behind.
+     * Waits for a lock, through any outage. The callers of one client get it in the order of their arrival, and clients
+     * take turns: each has at most one waiting key in the store. A client that loses that key or its lease enters the
+     * queue again. An interrupt leaves no key behind.
      *
      * <p>Locks are not reentrant: two calls exclude each other, also on one thread. The keys are {@code NAME/LEASE}, so
      * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. As there, each key under {@code NAME/}
@@ -276,6 +294,20 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #tryLock(String, Duration)}, for bytes. */
     Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException;
+
+    /**
+     * Returns the key of the holder of a lock, if it has one. The value names the holding process as {@code PID@HOST}.
+     * It is empty for other clients, such as {@code etcdctl lock}. A holder that has died is named until its key
+     * expires.
+     */
+    default Optional<Entry> holder(String name) {
+        return holder(Arguments.utf8(name, "name"));
+    }
+
+    /** Like {@link #holder(String)}, for bytes. */
+    default Optional<Entry> holder(Bytes name) {
+        return leader(name);
+    }
 
     /**
      * Campaigns in an election until the result is closed, and runs a task on a new daemon thread in each term. Returns
@@ -378,7 +410,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Ends all subscriptions and waiters, gives up all holds and registrations, and then closes the connections, or
      * stops the member if the URL has started it. Leader tasks are interrupted first, and get half of the time limit to
-     * return while all holds are still valid. Later calls throw {@link IllegalStateException}.
+     * return while all holds are still valid. An unavailable store delays this {@linkplain Hold#close only briefly}.
+     * Later calls throw {@link IllegalStateException}.
      */
     @Override
     void close();

@@ -20,7 +20,7 @@ final class Tenure implements Tracked {
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
     Tenure(Context context, String kind, Bytes name) {
         this.context = context;
-        log = context.log(kind, name);
+        log = context.log(kind, name).onSuccess(context.client().cleanup::answered);
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),
@@ -46,7 +46,7 @@ final class Tenure implements Tracked {
     /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
     void end(long waitNanos) {
         CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
-        await(revoked, waitNanos);
+        context.client().cleanup.await(revoked, waitNanos);
     }
 
     /** Ends the claims, and waits for the time limit at most. */
@@ -56,16 +56,16 @@ final class Tenure implements Tracked {
 
     /**
      * Waits for any outcome. An earlier interrupt does not end the wait, because it is often the reason to clean up.
+     *
+     * @return false if a new interrupt has ended the wait
      */
-    static void await(CompletableFuture<?> future, long nanos) {
-        if (nanos <= 0) {
-            return;
-        }
+    static boolean await(CompletableFuture<?> future, long nanos) {
         boolean interrupted = Thread.interrupted();
         try {
             future.handle((done, failure) -> true).get(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
+            return false;
         } catch (ExecutionException | TimeoutException e) {
             // the work goes on in the background
         } finally {
@@ -73,6 +73,7 @@ final class Tenure implements Tracked {
                 Thread.currentThread().interrupt();
             }
         }
+        return true;
     }
 
     /** Ends when a standing claim does, and passes its outcome on. */

@@ -15,6 +15,7 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,32 +41,60 @@ import org.apiguardian.api.API;
 public final class Txn {
     private final Context context;
     private final TxnRequest request;
+    private final List<ExpiringPut.InTxn> ttls;
 
     Txn(Context context) {
-        this(context, new TxnRequest(List.of(), List.of(), List.of()));
+        this(context, new TxnRequest(List.of(), List.of(), List.of()), List.of());
     }
 
-    private Txn(Context context, TxnRequest request) {
+    private Txn(Context context, TxnRequest request, List<ExpiringPut.InTxn> ttls) {
         this.context = context;
         this.request = request;
+        this.ttls = ttls;
     }
 
     /** Adds conditions, all of which must hold. */
     public Txn when(Compare... conditions) {
         List<Compare> all = joined(request.compares(), conditions, "condition");
-        return new Txn(context, new TxnRequest(all, request.success(), request.failure()));
+        return new Txn(context, new TxnRequest(all, request.success(), request.failure()), ttls);
     }
 
     /** Adds operations for the case that all conditions hold. */
     public Txn then(RequestOp... operations) {
         List<RequestOp> all = joined(request.success(), operations, "operation");
-        return new Txn(context, new TxnRequest(request.compares(), all, request.failure()));
+        return new Txn(context, new TxnRequest(request.compares(), all, request.failure()), ttls);
+    }
+
+    /** Adds a {@linkplain Quorate#put(String, String, Duration) put with a TTL} to the operations of {@link #then}. */
+    public Txn thenPut(String key, String value, Duration ttl) {
+        return thenPut(Arguments.key(key), Arguments.utf8(value, "value"), ttl);
+    }
+
+    /** Like {@link #thenPut(String, String, Duration)}, for bytes. */
+    public Txn thenPut(Bytes key, Bytes value, Duration ttl) {
+        return then(put(key, value)).withTtl(true, request.success().size(), ttl);
     }
 
     /** Adds operations for the case that a condition does not hold. */
     public Txn otherwise(RequestOp... operations) {
         List<RequestOp> all = joined(request.failure(), operations, "operation");
-        return new Txn(context, new TxnRequest(request.compares(), request.success(), all));
+        return new Txn(context, new TxnRequest(request.compares(), request.success(), all), ttls);
+    }
+
+    /** Like {@link #thenPut(String, String, Duration)}, for the operations of {@link #otherwise}. */
+    public Txn otherwisePut(String key, String value, Duration ttl) {
+        return otherwisePut(Arguments.key(key), Arguments.utf8(value, "value"), ttl);
+    }
+
+    /** Like {@link #otherwisePut(String, String, Duration)}, for bytes. */
+    public Txn otherwisePut(Bytes key, Bytes value, Duration ttl) {
+        return otherwise(put(key, value)).withTtl(false, request.failure().size(), ttl);
+    }
+
+    private Txn withTtl(boolean success, int index, Duration ttl) {
+        List<ExpiringPut.InTxn> all = new ArrayList<>(ttls);
+        all.add(new ExpiringPut.InTxn(success, index, ExpiringPut.seconds(ttl)));
+        return new Txn(context, request, all);
     }
 
     private static <T> List<T> joined(List<T> earlier, T[] added, String name) {
@@ -91,7 +120,7 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(context.read(() -> context.services().kv().txn(request)));
         }
-        TxnResponse response = context.write(() -> context.services().kv().txn(request));
+        TxnResponse response = ExpiringPut.run(context, request, ttls);
         (response.succeeded() ? request.success() : request.failure()).forEach(context::written);
         return new Result(response);
     }

@@ -19,18 +19,21 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.recipe.LeasedStore;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.spi.Store;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -182,6 +185,31 @@ class FailuresTest {
                 Quorate.builder(services).timeLimit(Duration.ofDays(1)).open()) {
             assertThat(store.tryLock("lock", Duration.ofMillis(1))).isEmpty();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void allCleanupWithoutAnAnswerSharesOneDeadline() throws InterruptedException {
+        LeasedStore member = new LeasedStore();
+        Quorate store = Quorate.builder(member.services)
+                .timeLimit(Duration.ofDays(1))
+                .ttl(Duration.ofDays(1))
+                .open();
+        List<Subscription> subscriptions = new ArrayList<>();
+        List<Hold> holds = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            subscriptions.add(store.register("key" + i, ""));
+            holds.add(store.lock("lock" + i));
+            store.register("left open" + i, "");
+        }
+        for (int i = 0; i < 90; i++) {
+            var unused = member.delayNext("revoke");
+        }
+        subscriptions.forEach(Subscription::close);
+        holds.forEach(Hold::close);
+        store.close();
+        assertThat(holds).noneMatch(Hold::isHeld);
+        assertThat(member.leases).hasSize(90);
     }
 
     @Test

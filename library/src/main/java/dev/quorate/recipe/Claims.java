@@ -27,6 +27,7 @@ public final class Claims {
     private final WorkLog log;
     private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
+    private final Set<LockQueues.Waiter> waiters = new LinkedHashSet<>();
     private boolean closed;
 
     /** Creates it for a remote cluster, with the TTL of each lease. It logs nothing. */
@@ -46,19 +47,22 @@ public final class Claims {
         this.ttlSeconds = ttlSeconds;
     }
 
-    /** Enters the queue of a lock or an election. A lock has an empty value. */
+    /** Enters the queue of a lock or an election. */
     public Claim enqueue(Services services, Bytes name, Bytes value) {
-        return enqueue(services, name, value, () -> true);
+        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, () -> true));
     }
 
     /**
-     * Like {@link #enqueue(Services, Bytes, Bytes)}, for a caller with limited time.
+     * Waits for a lock behind the earlier callers of the same client.
      *
-     * @param waits asked before the key is written. If false, the claim enters only an empty queue; otherwise it has no
-     *     key and is never acquired. Callers that are about to give up would else refuse a free lock to each other
+     * @param waits returns whether the caller still has time to wait for another holder; once false, it stays so
      */
-    public Claim enqueue(Services services, Bytes name, Bytes value, BooleanSupplier waits) {
-        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, waits));
+    public LockQueues.Waiter await(
+            LockQueues queues, LockQueues.Target lock, Services services, BooleanSupplier waits) {
+        LockQueues.Waiter waiter = queues.new Waiter(lock, services, this, waits);
+        add(waiters, waiter, waiter.ended());
+        waiter.join();
+        return waiter;
     }
 
     /**
@@ -88,8 +92,27 @@ public final class Claims {
                 Claim::lost));
     }
 
+    /** Returns a claim that has not begun and has no owner. */
+    Claim create(Services services) {
+        return new Claim(services, scheduler, embedded, log);
+    }
+
+    long ttlSeconds() {
+        return ttlSeconds;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** Takes over a claim on behalf of a waiter. That cannot be too late, because {@link #close} ends waiters first. */
+    synchronized void adopt(Claim claim) {
+        unrevoked.add(claim);
+        var unused = claim.revoked().whenComplete((done, failure) -> remove(unrevoked, claim));
+    }
+
     private Claim start(Services services, Consumer<Claim> begin) {
-        Claim claim = new Claim(services, scheduler, embedded, log);
+        Claim claim = create(services);
         if (add(unrevoked, claim, claim.revoked())) {
             begin.accept(claim);
         } else {
@@ -132,6 +155,7 @@ public final class Claims {
         synchronized (this) {
             closed = true;
         }
+        copy(waiters).forEach(LockQueues.Waiter::leave);
         List<Claim> all = copy(unrevoked);
         all.forEach(Claim::close);
         copy(standing).forEach(StandingClaim::close);

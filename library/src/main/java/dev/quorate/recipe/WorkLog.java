@@ -23,6 +23,7 @@ public final class WorkLog {
     private final Scheduler scheduler;
     private final @Nullable Supplier<String> work;
     private final Supplier<String> outage;
+    private volatile Runnable onSuccess = () -> {};
     private long firstFailureNanos; // guarded by this, like the fields below
     private long failures;
     private boolean reported;
@@ -42,6 +43,12 @@ public final class WorkLog {
         this.outage = outage;
         this.scheduler = scheduler;
         this.work = work;
+    }
+
+    /** Sets what {@link #succeeded} also runs, and returns this log. */
+    public WorkLog onSuccess(Runnable listener) {
+        onSuccess = listener;
+        return this;
     }
 
     /** Returns a key or a name of the user in quotes, on one line. */
@@ -84,6 +91,7 @@ public final class WorkLog {
 
     /** Ends a series of failures. Logs the recovery if the series was logged. */
     public void succeeded() {
+        onSuccess.run();
         synchronized (this) {
             failures = 0;
             if (!reported) {

@@ -107,19 +107,6 @@ class ClaimsTest {
     }
 
     @Test
-    void aCallerThatWillNotWaitRecognizesItsOwnKeyAfterAnUnknownOutcome() {
-        store.loseNextAnswer("txn");
-        Claim first = claims.enqueue(store.services, NAME, Bytes.EMPTY, () -> false);
-        Claim second = claims.enqueue(store.services, NAME, Bytes.EMPTY, () -> false);
-        store.pass(1000);
-        assertThat(first.isHeld()).isTrue();
-        assertThat(second.entered()).isCompleted();
-        assertThat(store.revision).isEqualTo(2);
-        first.release();
-        assertThat(second.acquired()).isNotDone();
-    }
-
-    @Test
     void revokesAfterAnOutageOfAnyLength() {
         Claim claim = lock();
         store.outage = EtcdError.NO_LEADER;

@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  * Keys, leases and watches as far as claims use them, in virtual time and with scripted failures. Leases do not expire
  * by themselves. Calls are answered at once, on the thread of the test.
  */
-final class LeasedStore implements Scheduler {
+public final class LeasedStore implements Scheduler {
     final Map<Bytes, KeyValue> keys = new TreeMap<>();
-    final Set<Long> leases = new HashSet<>();
-    final Services services = proxy(Services.class);
+    public final Set<Long> leases = new HashSet<>();
+    public final Services services = proxy(Services.class);
 
     /** The failure of all calls, if any. */
     @Nullable
@@ -93,9 +93,16 @@ final class LeasedStore implements Scheduler {
     }
 
     /** Keeps the next call of a method in flight until the result is run. It is applied even if it was canceled. */
-    Runnable delayNext(String method) {
+    public Runnable delayNext(String method) {
         CompletableFuture<Void> arrival = new CompletableFuture<>();
         script(method, call -> arrival.thenCompose(arrived -> call.get()).copy());
+        return () -> arrival.complete(null);
+    }
+
+    /** Applies the next call of a method at once, but answers it only when the result is run. */
+    Runnable delayNextAnswer(String method) {
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        script(method, call -> call.get().thenCombine(arrival, (answer, arrived) -> answer));
         return () -> arrival.complete(null);
     }
 

@@ -23,12 +23,14 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Locks, leadership and registration. */
@@ -96,6 +98,49 @@ abstract class HoldCases extends QuorateCases {
             assertThat(first.lost().toCompletableFuture()).isNotDone();
         }
         assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void theThreadsOfAClientShareOnePlaceInTheQueue() throws Exception {
+        Hold first = store.lock(name);
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        List<FutureTask<Integer>> waiters = Stream.generate(() -> inBackground(() -> {
+                    threads.add(Thread.currentThread());
+                    try (Hold hold = client.namespace(prefix).lock("m")) {
+                        return hold.isHeld() ? queue().size() : 0;
+                    }
+                }))
+                .limit(10)
+                .toList();
+        awaitQueue(2);
+        // Spring's shutdown hook interrupts a startup only in this state.
+        await(
+                "all threads waiting without a timeout",
+                () -> threads.size() == 10
+                        && threads.stream().allMatch(each -> each.getState() == Thread.State.WAITING));
+        first.close();
+        for (FutureTask<Integer> waiter : waiters) {
+            assertThat(waiter.get()).isBetween(1, 2);
+        }
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    @SuppressWarnings("LockNotBeforeTry") // the lock expires
+    void namesTheHolderAndEndsAHoldThatLastsTooLong() throws Exception {
+        NamedLocks locks = new NamedLocks(client, prefix, Duration.ofMillis(1));
+        assertThat(locks.holder("m")).isEmpty();
+        Hold stuck = client.lock(name);
+        assertThat(locks.holder("m")).isEqualTo(store.holder(name));
+        assertThat(store.holder(name).orElseThrow().text())
+                .matches(ProcessHandle.current().pid() + "@.+");
+        stuck.expireAfter(Duration.ofMillis(1));
+        Lock next = locks.get("m");
+        next.lock();
+        assertThat(guardHolds(stuck)).isFalse();
+        assertThatThrownBy(stuck::close).isInstanceOf(HoldLostException.class);
+        store.lock(name).close();
+        assertThatThrownBy(next::unlock).isInstanceOf(HoldLostException.class);
     }
 
     @Test

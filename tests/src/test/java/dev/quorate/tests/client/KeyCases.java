@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,6 +80,37 @@ abstract class KeyCases extends QuorateCases {
         assertThat(grantedSeconds(leaseOf(key))).isEqualTo(7200);
         assertThat(grantedSeconds(foreign)).isEqualTo(3600);
         assertThat(store.list(prefix).map(Entry::text)).containsExactly("3", "shares");
+    }
+
+    @Test
+    void aConditionalWriteWithATtlKeepsOnlyTheLeasesOfItsKeys() {
+        Quorate client = another();
+        Quorate part = client.namespace(prefix);
+        Duration rare = Duration.ofSeconds(7001 + Math.floorMod(prefix.hashCode(), 1000)); // marks these leases
+        assertThat(part.compareAndSet("a", null, "1", rare)).isTrue();
+        assertThat(part.compareAndSet("a", null, "2", rare)).isFalse();
+        assertThat(part.compareAndSet("a", "1", "3", rare)).isTrue();
+        Txn either = part.txn()
+                .when(Txn.absent("b"))
+                .then(Txn.put("permanent", ""))
+                .thenPut("b", "then", rare)
+                .otherwisePut("c", "otherwise", rare)
+                .otherwise(Txn.get("b"));
+        assertThat(either.commit().succeeded()).isTrue();
+        assertThat(either.commit().get(1).map(Entry::text)).hasValue("then");
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(part.txn().thenPut("d", "", rare).thenPut("d", "twice", rare)::commit);
+        assertThat(store.list(prefix).map(Entry::text)).containsExactly("3", "then", "otherwise", "");
+        assertThat(leaseOf(Bytes.utf8(key("permanent")))).isZero();
+        Set<Long> used = Stream.of("a", "b", "c")
+                .map(name -> leaseOf(Bytes.utf8(key(name))))
+                .collect(Collectors.toSet());
+        await(
+                "no other lease",
+                () -> get(store.services().leases().leases()).ids().stream()
+                        .filter(lease -> grantedSeconds(lease) == rare.toSeconds())
+                        .collect(Collectors.toSet())
+                        .equals(used));
     }
 
     private long putWithTtl(Quorate client, String name) {

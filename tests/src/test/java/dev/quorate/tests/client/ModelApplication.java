@@ -4,6 +4,7 @@ package dev.quorate.tests.client;
 import static dev.quorate.tests.client.ModelHistory.DATA;
 import static dev.quorate.tests.client.ModelHistory.GUARDED;
 
+import dev.quorate.Entry;
 import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
@@ -12,6 +13,7 @@ import dev.quorate.Txn;
 import dev.quorate.api.waiting.Conditions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class ModelApplication {
     static final String SERVICES = DATA + "services/";
 
+    /** Such a key is written only if it is absent, and always with a TTL. */
+    static final String SLOTS = DATA + "slots/";
+
+    private static final Duration SLOT_TTL = Duration.ofSeconds(2);
+    private static final int LOCKING_THREADS = 4;
     private static final Duration PACE = Duration.ofMillis(50);
 
     final Quorate store;
@@ -44,7 +51,7 @@ final class ModelApplication {
     private final Subscription campaign;
     private @Nullable Subscription registration;
     private int registrations;
-    private @Nullable Hold formerHold; // only for the thread that locks
+    private volatile @Nullable Hold formerHold;
     private volatile boolean closed;
 
     /** What all applications of a cluster share. Thread-safe. */
@@ -52,6 +59,7 @@ final class ModelApplication {
         final Queue<Throwable> violations = new ConcurrentLinkedQueue<>();
         final AtomicLong leaderWrites = new AtomicLong();
         final AtomicInteger leaderTasks = new AtomicInteger();
+        final AtomicInteger restores = new AtomicInteger();
         volatile boolean paused;
         private final Map<String, List<Hold>> holds = new HashMap<>();
 
@@ -69,6 +77,7 @@ final class ModelApplication {
         /** A restore takes back the keys of holds and their tokens. */
         synchronized void forgetHolds() {
             holds.clear();
+            restores.incrementAndGet();
         }
     }
 
@@ -84,7 +93,9 @@ final class ModelApplication {
     }
 
     void start(Random seeds) {
-        for (Step step : List.<Step>of(this::callPlainly, this::lock)) {
+        List<Step> steps = new ArrayList<>(List.<Step>of(this::callPlainly));
+        steps.addAll(Collections.<Step>nCopies(LOCKING_THREADS, this::lock));
+        for (Step step : steps) {
             Random random = new Random(seeds.nextLong());
             Thread thread = new Thread(() -> repeat(step, random), toString());
             thread.setUncaughtExceptionHandler((failed, failure) -> shared.violations.add(failure));
@@ -110,14 +121,29 @@ final class ModelApplication {
         String key = DATA + random.nextInt(5);
         String other = DATA + (5 + random.nextInt(5));
         String value = String.valueOf(random.nextLong());
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> store.delete(random.nextBoolean() ? key : other);
             case 1 ->
                 store.txn().then(Txn.put(key, value), Txn.put(other, value)).commit();
+            case 2 -> takeSlot(SLOTS + random.nextInt(5), value);
             default -> store.put(key, value);
         }
         store.get(key);
         plainCalls.incrementAndGet();
+    }
+
+    /** A key that was taken with a TTL stays for that long, whatever the other applications attempt. */
+    private void takeSlot(String key, String value) {
+        int restores = shared.restores.get();
+        long sentNanos = System.nanoTime();
+        if (store.compareAndSet(key, null, value, SLOT_TTL)) {
+            Optional<String> read = store.get(key).map(Entry::text);
+            boolean mayBeGone =
+                    System.nanoTime() - sentNanos >= SLOT_TTL.toNanos() || shared.restores.get() != restores;
+            if (!mayBeGone && !read.equals(Optional.of(value))) {
+                shared.violations.add(new AssertionError(key + " has not lasted for its TTL: " + read));
+            }
+        }
     }
 
     /** Never asks whether it still holds, and also writes late, so that only the guard keeps the writes in order. */
@@ -125,20 +151,38 @@ final class ModelApplication {
         Optional<Hold> acquired = random.nextInt(4) == 0
                 ? store.tryLock("lock", Duration.ofMillis(random.nextInt(2) * 20L))
                 : Optional.of(store.lock("lock"));
-        if (acquired.isPresent()) {
+        if (acquired.isPresent() && random.nextInt(6) == 0) {
+            getStuck(acquired.get());
+        } else if (acquired.isPresent()) {
             try (Hold hold = acquired.get()) {
                 shared.acquired("lock", hold);
                 if (write(store, "lock", hold)) {
                     lockedWrites.incrementAndGet();
                 }
-                if (formerHold != null) {
-                    write(store, "lock", formerHold);
+                Hold former = formerHold;
+                if (former != null) {
+                    write(store, "lock", former);
                 }
                 formerHold = hold;
                 LockSupport.parkNanos(PACE.toNanos());
                 write(store, "lock", hold);
             }
         }
+    }
+
+    /** Never releases the lock, so all applications make progress only if the maximum hold time ends it. */
+    private void getStuck(Hold hold) {
+        shared.acquired("lock", hold.expireAfter(PACE));
+        formerHold = hold;
+        long setNanos = System.nanoTime();
+        do {
+            write(store, "lock", hold);
+            LockSupport.parkNanos(PACE.toNanos());
+        } while (System.nanoTime() - setNanos < PACE.toNanos());
+        if (hold.isHeld()) {
+            shared.violations.add(new AssertionError(hold + " has outlasted its maximum hold time"));
+        }
+        write(store, "lock", hold);
     }
 
     private static void lead(Quorate store, Shared shared, Hold hold) {

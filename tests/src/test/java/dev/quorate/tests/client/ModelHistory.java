@@ -53,6 +53,11 @@ final class ModelHistory {
         assertThat(all.get(0).revision()).as("the next revision of the store").isEqualTo(revision() + 1);
         List<Change> data =
                 all.stream().filter(change -> change.key().startsWith(DATA)).toList();
+        assertThat(data)
+                .as("a conditional write with a TTL replaces no key")
+                .noneMatch(change -> change.key().startsWith(ModelApplication.SLOTS)
+                        && !change.deleted()
+                        && state.containsKey(change.key()));
         apply(data, state);
         changes.add(data);
         states.add(List.copyOf(state.values()));

@@ -295,7 +295,9 @@ final class ModelRun {
                         .isEmpty());
         assertThat(list(""))
                 .as("keys after close")
-                .allMatch(entry -> entry.key().startsWith(DATA) && !entry.key().startsWith(SERVICES));
+                .allMatch(entry -> entry.key().startsWith(DATA))
+                .noneMatch(
+                        entry -> entry.key().startsWith(SERVICES) || entry.key().startsWith(ModelApplication.SLOTS));
         mark();
         subscribers().forEach(subscriber -> subscriber.check(histories));
     }

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.recipe.Scheduler;
+import dev.quorate.recipe.WorkLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One deadline for all clean-up of a client that the store does not answer. Otherwise each subscription would wait for
+ * its own timeout when the last instance of a cluster stops. Each answer of the store lifts the deadline. Thread-safe.
+ */
+final class CleanupDeadline {
+    /** Longer than an election. */
+    private static final long PATIENCE_SECONDS = 3;
+
+    private final Scheduler scheduler;
+    private final WorkLog log;
+    private boolean running; // guarded by this, like the fields below
+    private long deadlineNanos;
+    private boolean reported;
+
+    CleanupDeadline(Scheduler scheduler) {
+        this.scheduler = scheduler;
+        log = new WorkLog(scheduler, () -> "the client");
+    }
+
+    /** Called when the store has granted, renewed or revoked a lease. */
+    synchronized void answered() {
+        running = false;
+    }
+
+    /** Waits for any outcome of some clean-up, until the shared deadline, and for the given time at most. */
+    void await(CompletableFuture<?> cleanup, long nanos) {
+        long start = scheduler.nanos();
+        for (long left = nanos; left > 0 && !cleanup.isDone(); left = nanos - (scheduler.nanos() - start)) {
+            long shared = nanosLeft();
+            if (shared <= 0) {
+                reportOnce();
+                return;
+            } else if (!Tenure.await(cleanup, Math.min(left, shared))) {
+                return;
+            } else if (cleanup.isDone()) {
+                answered();
+            }
+        }
+    }
+
+    private synchronized long nanosLeft() {
+        if (!running) {
+            running = true;
+            reported = false;
+            deadlineNanos = scheduler.nanos() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        }
+        return deadlineNanos - scheduler.nanos();
+    }
+
+    private void reportOnce() {
+        synchronized (this) {
+            if (reported) {
+                return;
+            }
+            reported = true;
+        }
+        log.warn("no longer waits for the release of locks, leaderships and registrations, because the store has been"
+                + " unavailable for " + PATIENCE_SECONDS + " s; their keys expire one TTL after it is back");
+    }
+}

@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Services;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The callers of one client that wait for locks. Thread-safe. Methods return at once.
+ *
+ * <p>All local waiters for a lock share one {@link Claim}, so the store's queue has at most one waiting key per client,
+ * and clients take turns. The claim goes to whichever waiter is first when it is acquired. If it belonged to one
+ * waiter, an overloaded lock would never be granted, because the first waiter is always about to time out.
+ *
+ * <p>A claim that leaves its queue, whether acquired or ended, passes to the {@link Claims} of a waiter. Closing those
+ * therefore covers every lease.
+ */
+@API(status = API.Status.INTERNAL)
+public final class LockQueues {
+    private final Map<Target, Queue> queues = new HashMap<>(); // guarded by this, like the state of each queue
+
+    /**
+     * A lock as its callers name it.
+     *
+     * @param namespace prefix that the callers' services add to the name
+     * @param holderName value of the keys
+     */
+    public record Target(Bytes namespace, Bytes name, Bytes holderName) {}
+
+    /** One call that wants a lock. Callbacks of its futures must not block. */
+    public final class Waiter {
+        private final Target target;
+        private final Services services;
+        private final Claims owner;
+        private final BooleanSupplier waits;
+        private final CompletableFuture<Void> answered = new CompletableFuture<>();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private @Nullable Claim acquired; // guarded by the queues
+
+        Waiter(Target target, Services services, Claims owner, BooleanSupplier waits) {
+            this.target = target;
+            this.services = services;
+            this.owner = owner;
+            this.waits = waits;
+        }
+
+        /** Completes when the lock is known to be taken, and at the latest with {@link #ended}. */
+        public CompletableFuture<Void> answered() {
+            return answered.copy();
+        }
+
+        /** Completes when this has acquired the lock or left the queue. Fails if the store rejects the claim. */
+        public CompletableFuture<Void> ended() {
+            return ended.copy();
+        }
+
+        /** Leaves the queue, and returns the acquired claim, if any. The owner has that claim too. */
+        public @Nullable Claim leave() {
+            change(target, queue -> queue.leave(this));
+            synchronized (LockQueues.this) {
+                return acquired;
+            }
+        }
+
+        void join() {
+            change(target, queue -> queue.join(this));
+        }
+
+        private void end(@Nullable Throwable failure) {
+            for (CompletableFuture<Void> each : List.of(ended, answered)) {
+                var unused = failure == null ? each.complete(null) : each.completeExceptionally(failure);
+            }
+        }
+    }
+
+    /** Changes a queue under the monitor, and then makes the calls and callbacks that follow from the change. */
+    private void change(Target target, Consumer<Queue> change) {
+        List<Runnable> effects;
+        synchronized (this) {
+            Queue queue = queues.computeIfAbsent(target, Queue::new);
+            change.accept(queue);
+            queue.claimIfWanted();
+            if (queue.waiters.isEmpty() && queue.holder == null) {
+                queues.remove(target);
+            }
+            effects = List.copyOf(queue.effects);
+            queue.effects.clear();
+        }
+        effects.forEach(Runnable::run);
+    }
+
+    /** Returns the number of locks that have a local holder or waiter. */
+    synchronized int size() {
+        return queues.size();
+    }
+
+    private final class Queue {
+        private final Target target;
+        private final Set<Waiter> waiters = new LinkedHashSet<>();
+        private final Set<Waiter> unanswered = new LinkedHashSet<>(); // they do not know yet that the lock is taken
+        private final List<Runnable> effects = new ArrayList<>();
+        private List<Waiter> asking = List.of(); // the unanswered waiters when the shared claim sent its write
+        private @Nullable Claim shared; // only while there are waiters
+        private boolean sharedIsQueued;
+        private @Nullable Claim holder;
+
+        Queue(Target target) {
+            this.target = target;
+        }
+
+        void join(Waiter waiter) {
+            if (waiter.owner.isClosed()) {
+                effects.add(() -> waiter.end(null));
+                return;
+            }
+            waiters.add(waiter);
+            if ((shared != null && sharedIsQueued) || (holder != null && holder.isHeld())) {
+                effects.add(() -> waiter.answered.complete(null));
+            } else {
+                unanswered.add(waiter);
+            }
+        }
+
+        void leave(Waiter waiter) {
+            if (waiters.size() == 1 && waiters.contains(waiter)) {
+                releaseShared();
+            }
+            remove(waiter, null);
+        }
+
+        private void remove(Waiter waiter, @Nullable Throwable failure) {
+            if (waiters.remove(waiter)) {
+                unanswered.remove(waiter);
+                effects.add(() -> waiter.end(failure));
+            }
+        }
+
+        private Waiter first() {
+            return waiters.iterator().next();
+        }
+
+        private void releaseShared() {
+            Claim claim = shared;
+            if (claim != null) {
+                shared = null;
+                first().owner.adopt(claim);
+                effects.add(claim::release);
+            }
+        }
+
+        private boolean anyWaits() {
+            return waiters.stream().anyMatch(waiter -> waiter.waits.getAsBoolean());
+        }
+
+        void claimIfWanted() {
+            if (shared == null && (!unanswered.isEmpty() || anyWaits())) {
+                Claims owner = first().owner;
+                Claim claim = owner.create(first().services);
+                shared = claim;
+                sharedIsQueued = false;
+                asking = List.of();
+                effects.add(() -> start(claim, owner));
+            }
+        }
+
+        private void start(Claim claim, Claims owner) {
+            var unused = claim.acquired()
+                    .whenComplete((key, failure) -> change(target, queue -> queue.onOutcome(claim, failure)));
+            var unusedToo = claim.entered().thenRun(() -> change(target, queue -> queue.onEntered(claim)));
+            claim.enqueue(target.name, target.holderName, owner.ttlSeconds(), () -> beforeWrite(claim));
+        }
+
+        /** Returns whether the claim takes a place behind other keys. */
+        private boolean beforeWrite(Claim claim) {
+            synchronized (LockQueues.this) {
+                if (shared == claim) {
+                    asking = List.copyOf(unanswered);
+                }
+                return anyWaits();
+            }
+        }
+
+        private void onEntered(Claim claim) {
+            if (shared != claim) {
+                return;
+            }
+            sharedIsQueued = claim.isQueued();
+            if (sharedIsQueued) {
+                answer(List.copyOf(unanswered));
+            } else {
+                answer(asking); // for a later caller, the lock may have been free
+                releaseShared();
+            }
+        }
+
+        private void answer(List<Waiter> informed) {
+            informed.forEach(unanswered::remove);
+            effects.add(() -> informed.forEach(waiter -> waiter.answered.complete(null)));
+        }
+
+        private void onOutcome(Claim claim, @Nullable Throwable failure) {
+            if (shared != claim) {
+                return;
+            }
+            if (failure != null) {
+                releaseShared();
+                if (!Claim.isExpiry(failure)) {
+                    List.copyOf(waiters).forEach(waiter -> remove(waiter, EtcdException.causeOf(failure)));
+                }
+                return;
+            }
+            Waiter winner = first();
+            shared = null;
+            holder = claim;
+            winner.owner.adopt(claim);
+            winner.acquired = claim;
+            remove(winner, null);
+            answer(List.copyOf(unanswered));
+            effects.add(() -> {
+                var unused = claim.revoked()
+                        .whenComplete((done, ignored) -> change(target, queue -> {
+                            queue.holder = queue.holder == claim ? null : queue.holder;
+                        }));
+            });
+        }
+    }
+}

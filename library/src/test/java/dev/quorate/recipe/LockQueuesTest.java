@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.recipe.LockQueues.Waiter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Many callers of one lock, in virtual time. The TTL is 10 s. */
+class LockQueuesTest {
+    private static final LockQueues.Target LOCK = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY);
+
+    private final LeasedStore store = new LeasedStore();
+    private final LockQueues here = new LockQueues();
+    private final LockQueues elsewhere = new LockQueues();
+    private final List<Claims> owners = new ArrayList<>();
+
+    @AfterEach
+    void leavesNothing() {
+        owners.forEach(Claims::close);
+        assertThat(store.isIdle()).isTrue();
+        assertThat(store.leases).isEmpty();
+        assertThat(here.size() + elsewhere.size()).isZero();
+    }
+
+    private Waiter call(LockQueues client, boolean waits) {
+        Claims owner = new Claims(store, 10, true, new WorkLog(store, null));
+        owners.add(owner);
+        return owner.await(client, LOCK, store.services, () -> waits);
+    }
+
+    private List<Waiter> lock(LockQueues client, int callers) {
+        return Stream.generate(() -> call(client, true)).limit(callers).toList();
+    }
+
+    private static Claim held(Waiter waiter) {
+        assertThat(waiter.ended()).isCompleted();
+        Claim claim = Objects.requireNonNull(waiter.leave());
+        assertThat(claim.isHeld()).isTrue();
+        return claim;
+    }
+
+    @Test
+    void aHandoverCostsTheSameForAnyNumberOfWaiters() {
+        List<Waiter> waiters = lock(here, 1000);
+        assertThat(store.keys).hasSize(2);
+        assertThat(store.leases).hasSize(2);
+        List<Integer> costs = new ArrayList<>();
+        for (Waiter waiter : waiters.subList(0, 998)) {
+            store.calls = 0;
+            held(waiter).release();
+            costs.add(store.calls);
+        }
+        assertThat(costs).containsOnly(costs.get(0));
+    }
+
+    @Test
+    void clientsTakeTurns() {
+        Claim first = held(call(here, true));
+        List<Waiter> busy = lock(here, 100);
+        List<Waiter> other = lock(elsewhere, 2);
+        first.release();
+        for (Waiter next : List.of(busy.get(0), other.get(0), busy.get(1), other.get(1), busy.get(2), busy.get(3))) {
+            held(next).release();
+        }
+    }
+
+    @Test
+    void thePlaceInTheStoreOutlastsTheWaiterThatTookIt() {
+        Claim first = held(call(elsewhere, true));
+        List<Waiter> local = lock(here, 2);
+        Waiter later = call(elsewhere, true);
+        assertThat(local.get(0).leave()).isNull();
+        var unused = owners.get(1).close();
+        first.release();
+        held(local.get(1));
+        assertThat(later.ended()).isNotDone();
+    }
+
+    @Test
+    void theLastWaiterTakesTheKeyAway() {
+        held(call(elsewhere, true));
+        lock(here, 2).forEach(Waiter::leave);
+        assertThat(store.keys).hasSize(1);
+    }
+
+    @Test
+    void aLostLockPassesOnAlthoughItsHolderNeverReleasesIt() {
+        List<Waiter> waiters = lock(here, 3);
+        store.revoke(held(waiters.get(0)).key().lease());
+        held(waiters.get(1)).expireAfter(1_000_000_000);
+        store.pass(1000);
+        held(waiters.get(2));
+    }
+
+    @Test
+    void aMaximumHoldTimeNeedsNoTimerAndCannotBeExtendedLate() {
+        Claim claim = held(call(here, true));
+        claim.expireAfter(1_000_000_000);
+        store.pass(999);
+        claim.expireAfter(2_000_000_000);
+        store.pass(1999);
+        assertThat(claim.isHeld()).isTrue();
+        store.jump(1);
+        claim.expireAfter(Long.MAX_VALUE);
+        assertThat(claim.isHeld()).isFalse();
+        assertThat(claim.release()).isFalse();
+    }
+
+    @Test
+    void callersThatWillNotWaitCostNothingWhileTheLockIsHeldLocally() {
+        held(call(here, true));
+        store.calls = 0;
+        assertThat(call(here, false).answered()).isCompleted();
+        assertThat(store.calls).isZero();
+    }
+
+    @Test
+    void oneOfTheCallersThatWillNotWaitGetsAFreeLockAlsoAfterAnUnknownOutcome() {
+        store.loseNextAnswer("txn");
+        Waiter first = call(here, false);
+        Waiter second = call(here, false);
+        Waiter remote = call(elsewhere, false);
+        store.pass(1000);
+        assertThat(second.answered()).isCompleted();
+        assertThat(remote.answered()).isCompleted();
+        assertThat(store.revision).isEqualTo(2);
+        held(first).release();
+        assertThat(second.leave()).isNull();
+        assertThat(remote.leave()).isNull();
+    }
+
+    @Test
+    void aCallerIsNotRefusedByAnAnswerFromBeforeItsCall() {
+        Claim other = held(call(elsewhere, true));
+        Runnable answer = store.delayNextAnswer("txn");
+        Waiter early = call(here, false);
+        other.release();
+        Waiter late = call(here, false);
+        answer.run();
+        assertThat(early.answered()).isCompleted();
+        assertThat(Stream.of(early, late).map(Waiter::leave).filter(Objects::nonNull))
+                .hasSize(1);
+    }
+
+    @Test
+    void aWaiterThatJoinsACallerThatWillNotWaitGetsAPlace() {
+        Claim other = held(call(elsewhere, true));
+        Runnable answer = store.delayNextAnswer("txn");
+        Waiter impatient = call(here, false);
+        Waiter patient = call(here, true);
+        answer.run();
+        assertThat(impatient.leave()).isNull();
+        other.release();
+        held(patient);
+    }
+
+    @Test
+    void aRejectionReachesAllWaiters() {
+        Runnable arrive = store.delayNext("grant");
+        store.refuseNext("txn", EtcdError.PERMISSION_DENIED);
+        List<Waiter> waiters = lock(here, 3);
+        arrive.run();
+        assertThat(waiters).allMatch(waiter -> waiter.answered().isCompletedExceptionally());
+    }
+}
