@@ -3,7 +3,6 @@ package dev.quorate.spring;
 
 import dev.quorate.HoldLostException;
 import dev.quorate.NamedLocks;
-import dev.quorate.Quorate;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -17,8 +16,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 final class QuorateLockRegistry implements LockRegistry {
     private final NamedLocks locks;
 
-    QuorateLockRegistry(Quorate store, String prefix) {
-        locks = new NamedLocks(store, prefix);
+    QuorateLockRegistry(NamedLocks locks) {
+        this.locks = locks;
     }
 
     @Override

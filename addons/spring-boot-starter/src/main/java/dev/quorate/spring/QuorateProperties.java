@@ -40,7 +40,8 @@ record QuorateProperties(
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
         @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration startLimit,
         @DefaultValue("locks/") String lockPrefix,
-        @DefaultValue List<String> skipKeys) {
+        @DefaultValue List<String> skipKeys,
+        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration lockMaxHoldTime) {
 
     /** Binds the properties, also if the URL is a list. */
     static QuorateProperties of(Environment environment) {
@@ -66,7 +67,8 @@ record QuorateProperties(
                 bound.ttl,
                 bound.startLimit,
                 bound.lockPrefix,
-                bound.skipKeys);
+                bound.skipKeys,
+                bound.lockMaxHoldTime);
     }
 
     /** Returns the properties that {@link #open} uses, with unresolved placeholders, which may be random. */

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
+import java.time.Duration;
 import org.apiguardian.api.API;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -31,7 +33,11 @@ public final class QuorateServicesAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         LockRegistry quorateLockRegistry(Quorate store, QuorateProperties properties) {
-            return new QuorateLockRegistry(store, properties.lockPrefix());
+            Duration limit = properties.lockMaxHoldTime();
+            return new QuorateLockRegistry(
+                    limit == null
+                            ? new NamedLocks(store, properties.lockPrefix())
+                            : new NamedLocks(store, properties.lockPrefix(), limit));
         }
     }
 

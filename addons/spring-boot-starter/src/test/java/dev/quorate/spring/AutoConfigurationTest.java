@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.HoldLostException;
 import dev.quorate.Quorate;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +143,16 @@ class AutoConfigurationTest {
                     job.set(() -> heldAtTheEnd.add(store.list("locks/job/").count()));
                 });
         assertThat(heldAtTheEnd).containsExactly(1L, 1L);
+    }
+
+    @Test
+    void aLockOfTheRegistryEndsAfterItsMaximumHoldTime() {
+        inMemory.withPropertyValues("quorate.lock-max-hold-time=1ms").run(context -> {
+            Lock stuck = context.getBean(LockRegistry.class).obtain("job");
+            assertThat(stuck.tryLock()).isTrue();
+            context.getBean(Quorate.class).lock("locks/job").close();
+            assertThatThrownBy(stuck::unlock).isInstanceOf(HoldLostException.class);
+        });
     }
 
     @Test

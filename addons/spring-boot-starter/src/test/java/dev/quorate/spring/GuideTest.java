@@ -7,6 +7,7 @@ import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.Subscription;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -39,7 +40,7 @@ class GuideTest {
 
         @Scheduled(cron = "0 0 6 * * *", zone = "UTC")
         void daily() {
-            if (store.compareAndSet("jobs/report/" + LocalDate.now(clock), null, instance)) {
+            if (store.compareAndSet("jobs/report/" + LocalDate.now(clock), null, instance, Duration.ofDays(7))) {
                 report();
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.HoldLostException;
+import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.api.seed.TestSeed;
 import java.time.Duration;
@@ -38,8 +39,8 @@ class QuorateLockRegistryTest {
             .ttl(Duration.ofHours(1))
             .timeLimit(Duration.ofMinutes(4))
             .open();
-    private final QuorateLockRegistry one = new QuorateLockRegistry(store, "locks/");
-    private final QuorateLockRegistry other = new QuorateLockRegistry(store, "locks/");
+    private final QuorateLockRegistry one = new QuorateLockRegistry(new NamedLocks(store, "locks/"));
+    private final QuorateLockRegistry other = new QuorateLockRegistry(new NamedLocks(store, "locks/"));
     private final List<ExecutorService> threads =
             Stream.generate(Executors::newSingleThreadExecutor).limit(4).toList();
 
