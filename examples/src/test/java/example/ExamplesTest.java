@@ -36,6 +36,13 @@ class ExamplesTest {
     }
 
     @Test
+    void partitionedWorker() throws Exception {
+        assertEquals(
+                List.of("the owners of the partitions: abcabc", "the owners of the partitions: ababab"),
+                run(PartitionedWorker.class));
+    }
+
+    @Test
     void electedJob() throws Exception {
         String output = String.join("\n", run(ElectedJob.class));
         // On a slow machine, the leadership may move more often.
