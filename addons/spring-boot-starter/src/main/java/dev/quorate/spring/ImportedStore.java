@@ -38,6 +38,8 @@ final class ImportedStore {
     private final List<ConfigPrefix> prefixes;
     private final ConfigEnvironment sources;
     private final Semaphore changes = new Semaphore(0);
+    private @Nullable ImportedStore bootstrap; // of Spring Cloud's bootstrap context, which outlives the application
+    private @Nullable ConfigFollower follower;
     private @Nullable Entry latest; // of the values that were imported at startup
 
     ImportedStore(
@@ -58,6 +60,7 @@ final class ImportedStore {
                     imported == null ? QuorateProperties.of(above.getEnvironment()) : imported.properties;
             if ((imported != null || beans.length == 1) && theirs.url().equals(properties.url())) {
                 metrics = imported == null ? null : imported.metrics;
+                bootstrap = "bootstrap".equals(above.getId()) ? imported : null;
                 // Closing a namespace leaves the parent's store open.
                 store = (imported == null ? above.getBean(beans[0], Quorate.class) : imported.store).namespace("");
                 return;
@@ -155,14 +158,11 @@ final class ImportedStore {
 
     /** Lets the context follow the store, and close it after all its beans. */
     void joinTo(ConfigurableApplicationContext context) {
-        ConfigFollower follower = new ConfigFollower(context, store, prefixes, changes, sources);
+        follower = new ConfigFollower(context, store, prefixes, changes, sources);
         DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
         beans.registerSingleton(BEAN, this);
         beans.registerSingleton("quorateConfigFollower", follower);
-        beans.registerDisposableBean(BEAN, () -> {
-            follower.close();
-            close();
-        });
+        beans.registerDisposableBean(BEAN, this::close);
     }
 
     /** Returns the store, if the properties still describe it. */
@@ -179,7 +179,13 @@ final class ImportedStore {
     }
 
     void close() {
+        if (follower != null) {
+            follower.close();
+        }
         store.close();
+        if (bootstrap != null) {
+            bootstrap.close();
+        }
     }
 
     /** Is loaded only with Micrometer. */

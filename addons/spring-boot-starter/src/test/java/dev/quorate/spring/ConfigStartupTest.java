@@ -114,6 +114,17 @@ class ConfigStartupTest {
     }
 
     @Test
+    void sharesAndClosesTheStoreOfABootstrapContext() {
+        store("shop/size", "2");
+        try (ConfigurableApplicationContext context =
+                application().run(SHOP, "--quorate.url=" + url(), "--spring.cloud.bootstrap.enabled=true")) {
+            assertThat(context.getParent()).isNotNull();
+            assertThat(context.getEnvironment().getProperty("size")).isEqualTo("2");
+        }
+        store("shop/size", "3"); // fails while the directory is locked
+    }
+
+    @Test
     void opensNoEmbeddedStoreDuringAotProcessing() {
         SpringProperties.setFlag(AbstractAotProcessor.AOT_PROCESSING);
         try {
