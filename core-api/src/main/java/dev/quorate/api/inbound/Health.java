@@ -59,8 +59,8 @@ public interface Health {
     }
 
     /**
-     * Returns the current and the recent problems of this member, the current ones first. Needs no quorum, but may wait
-     * for the disk.
+     * Returns the current and the recent problems of this member, the current ones first. They have no details; see
+     * {@link Services#problems}. Needs no quorum, but may wait for the disk.
      */
     default List<Problem> problems() {
         return List.of();

@@ -2,6 +2,8 @@
 package dev.quorate.api.inbound;
 
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.Problem;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /** Services of a member. Thread-safe. */
@@ -57,6 +59,14 @@ public interface Services {
 
     /** Returns the health service. */
     Health health();
+
+    /**
+     * Returns {@link Health#problems}, with their details if the caller has the role {@code root} or authentication is
+     * disabled. A token is invalid until this member has applied its login.
+     */
+    default List<Problem> problems() {
+        return health().problems();
+    }
 
     /**
      * Returns the memory budget that all transports of these services share. A transport asks once.

@@ -6,7 +6,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A current or recent problem of a member. It holds no keys or values.
+ * A current or recent problem of a member. It holds no values, and only its details hold prefixes or user names.
  *
  * @param code stable name of the form {@code CHECK.KIND}, such as {@code disk.slow}
  * @param subject tells problems with the same code apart, such as a peer's hexadecimal id or a file; may be empty
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param remedy what to do, for people; commands are in backticks
  * @param since when the member has first noticed it
  * @param ended when it has ended; null while it lasts
+ * @param details the prefixes, users and client addresses behind the cause, which only root may see; may be empty
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record Problem(
@@ -22,7 +23,13 @@ public record Problem(
         String cause,
         String remedy,
         Instant since,
-        @Nullable Instant ended) {
+        @Nullable Instant ended,
+        String details) {
+    /** Creates a problem without details. */
+    public Problem(String code, String subject, String cause, String remedy, Instant since, @Nullable Instant ended) {
+        this(code, subject, cause, remedy, since, ended, "");
+    }
+
     /** Returns whether the problem still lasts. */
     public boolean isCurrent() {
         return ended == null;
@@ -31,6 +38,12 @@ public record Problem(
     /** Returns a copy with a more specific remedy. */
     @API(status = API.Status.INTERNAL)
     public Problem withRemedy(String other) {
-        return new Problem(code, subject, cause, other, since, ended);
+        return new Problem(code, subject, cause, other, since, ended, details);
+    }
+
+    /** Returns a copy with other details. */
+    @API(status = API.Status.INTERNAL)
+    public Problem withDetails(String other) {
+        return new Problem(code, subject, cause, remedy, since, ended, other);
     }
 }

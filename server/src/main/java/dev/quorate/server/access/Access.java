@@ -57,6 +57,15 @@ public final class Access implements KeyMemory.Permissions {
         return unrestricted || !state().enabled();
     }
 
+    /** Returns whether the caller has all permissions. Does not wait for a login that is not applied yet. */
+    public boolean isAdmin() {
+        try {
+            return isOpen() || state().isAdmin(identity());
+        } catch (EtcdException e) {
+            return false;
+        }
+    }
+
     /** Returns the network address of the caller; empty if it has none. */
     public String address() {
         return caller.address();

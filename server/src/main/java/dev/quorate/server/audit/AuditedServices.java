@@ -14,6 +14,8 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.Problem;
+import java.util.List;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 
@@ -105,6 +107,11 @@ public final class AuditedServices implements Services, Delegate.Source {
     @Override
     public Health health() {
         return services.health();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return services.problems();
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class ProblemList implements AutoCloseable {
     public interface Journal {
         default void begun(Problem problem) {
             event(Level.WARN, problem)
-                    .addKeyValue("error", problem.cause())
+                    .addKeyValue(
+                            "error", problem.cause() + (problem.details().isEmpty() ? "" : ": " + problem.details()))
                     .addKeyValue("remedy", problem.remedy())
                     .log("a problem has begun");
         }
@@ -86,8 +87,13 @@ public final class ProblemList implements AutoCloseable {
         sources.add(new Source(source, journal));
     }
 
-    /** Returns the current problems, and then those that have ended. Does not wait for a poll of another thread. */
+    /** Returns the current problems, and then those that have ended, all without their details. */
     public List<Problem> poll() {
+        return pollWithDetails().stream().map(one -> one.withDetails("")).toList();
+    }
+
+    /** Returns the problems as root may see them. Does not wait for a poll of another thread. */
+    public List<Problem> pollWithDetails() {
         if (polling.tryLock()) {
             try {
                 if (!closed) {
@@ -162,7 +168,8 @@ public final class ProblemList implements AutoCloseable {
     }
 
     private static Problem timed(Problem problem, Instant since, @Nullable Instant ended) {
-        return new Problem(problem.code(), problem.subject(), problem.cause(), problem.remedy(), since, ended);
+        return new Problem(
+                problem.code(), problem.subject(), problem.cause(), problem.remedy(), since, ended, problem.details());
     }
 
     private static LoggingEventBuilder event(Level level, Problem problem) {

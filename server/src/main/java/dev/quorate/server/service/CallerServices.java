@@ -13,8 +13,10 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.Problem;
 import dev.quorate.recipe.Recipes;
 import dev.quorate.server.access.Access;
+import java.util.List;
 
 /** The services of a member with the permissions of one caller. Thread-safe. */
 final class CallerServices implements Services {
@@ -85,6 +87,11 @@ final class CallerServices implements Services {
     @Override
     public Health health() {
         return all.health();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return access.isAdmin() ? all.problems() : health().problems();
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 import org.apiguardian.api.API;
@@ -43,12 +44,13 @@ public final class StatusRoutes implements RouteSet {
      * @param metricsText returns all metrics in Prometheus' text format
      */
     public record Reports(Supplier<String> metricsText, Executor pool) {
-        Map<String, Handler> routes(Supplier<List<Problem>> problems) {
+        Map<String, Handler> routes(Function<Caller, List<Problem>> problems) {
             return new HashMap<>(Map.of(
                     "/metrics", // for all methods, as in etcd
                     request -> CompletableFuture.supplyAsync(() -> metrics(request, metricsText.get()), pool),
                     "/problems",
-                    get(request -> CompletableFuture.supplyAsync(() -> problems(problems.get()), pool))));
+                    get(request ->
+                            CompletableFuture.supplyAsync(() -> problems(problems.apply(request.caller())), pool))));
         }
     }
 
@@ -65,15 +67,16 @@ public final class StatusRoutes implements RouteSet {
     }
 
     /**
-     * Creates the routes of a metrics port: metrics, problems and health checks.
+     * Creates the routes of a metrics port: metrics, problems without their details, and health checks.
      *
      * @param member completes when the member exists; until then, it is alive and not ready
      * @param problems returns the problems until then
      */
     public static RouteSet ofMetricsPort(
             CompletableFuture<Services> member, Supplier<List<Problem>> problems, Metrics metrics, Reports reports) {
-        var started = member.thenApply(services -> new StatusRoutes(services, metrics, reports).common());
-        Map<String, Handler> routes = reports.routes(problems);
+        var started = member.thenApply(services -> new StatusRoutes(services, metrics, reports)
+                .common(caller -> services.health().problems()));
+        Map<String, Handler> routes = reports.routes(caller -> problems.get());
         Handler alive = get(request -> CompletableFuture.completedFuture(Page.text(200, "ok\n")));
         Handler waiting = get(request -> CompletableFuture.completedFuture(
                 Page.error(503, "the member has not joined its cluster; see /problems")));
@@ -87,15 +90,15 @@ public final class StatusRoutes implements RouteSet {
 
     @Override
     public Map<String, Handler> routes() {
-        Map<String, Handler> routes = common();
+        Map<String, Handler> routes = common(caller -> services.as(caller).problems());
         DebugVars debugVars = new DebugVars(services.as(Caller.TRUSTED).maintenance());
         routes.put("/version", get(request -> CompletableFuture.completedFuture(version())));
         routes.put("/debug/vars", get(request -> debugVars.page()));
         return routes;
     }
 
-    private Map<String, Handler> common() {
-        Map<String, Handler> routes = reports.routes(services.health()::problems);
+    private Map<String, Handler> common(Function<Caller, List<Problem>> problems) {
+        Map<String, Handler> routes = reports.routes(problems);
         routes.put("/health", get(request -> healthPages.health(request.query())));
         routes.put("/livez", get(request -> healthPages.checks("livez", Health.LIVE, request.query())));
         routes.put("/readyz", get(request -> healthPages.ready(request.query())));
@@ -132,6 +135,7 @@ public final class StatusRoutes implements RouteSet {
                     .string("remedy", one.remedy())
                     .string("since", one.since().toString())
                     .string("ended", Objects.toString(one.ended(), ""))
+                    .string("details", one.details())
                     .toText());
         }
         return Page.ok("application/json", list.toString());

@@ -36,6 +36,7 @@ public final class FakeServices implements Health {
                         case "as" -> proxy;
                         case "memory" -> MemoryBudget.ofJvm();
                         case "health" -> this;
+                        case "problems" -> problems();
                         case "maintenance" -> maintenance;
                         default -> throw new UnsupportedOperationException(method.getName());
                     };

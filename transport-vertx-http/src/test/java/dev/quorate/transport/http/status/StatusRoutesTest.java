@@ -301,7 +301,7 @@ class StatusRoutesTest {
         router = new Router(List.of(StatusRoutes.ofMetricsPort(started, () -> problems, metrics, pool)));
         assertThat(body(get("/problems"))).isEqualTo("""
             {"problems":[{"code":"autopilot.waits","subject":"\\u003ca\\u003e","cause":"for \\"b\\"","remedy":"c",\
-            "since":"1970-01-01T00:00:00Z","ended":""}]}
+            "since":"1970-01-01T00:00:00Z","ended":"","details":""}]}
             """);
         assertThat(Stream.of("/livez", "/metrics", "/readyz", "/health", "/version")
                         .map(path -> get(path).status()))
