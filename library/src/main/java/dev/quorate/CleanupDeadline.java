@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * its own timeout when the last instance of a cluster stops. Each answer of the store lifts the deadline. Thread-safe.
  */
 final class CleanupDeadline {
-    /** Longer than an election. */
-    private static final long PATIENCE_SECONDS = 3;
+    /** Longer than an election. An embedded member without a quorum then needs two more seconds to stop. */
+    private static final long PATIENCE_MILLIS = 2500;
 
     private final Scheduler scheduler;
     private final WorkLog log;
@@ -50,7 +50,7 @@ final class CleanupDeadline {
         if (!running) {
             running = true;
             reported = false;
-            deadlineNanos = scheduler.nanos() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            deadlineNanos = scheduler.nanos() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
         }
         return deadlineNanos - scheduler.nanos();
     }
@@ -63,6 +63,6 @@ final class CleanupDeadline {
             reported = true;
         }
         log.warn("no longer waits for the release of locks, leaderships and registrations, because the store has been"
-                + " unavailable for " + PATIENCE_SECONDS + " s; their keys expire one TTL after it is back");
+                + " unavailable for " + PATIENCE_MILLIS + " ms; their keys expire one TTL after it is back");
     }
 }

@@ -58,7 +58,7 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Gives up the hold, and waits until its key is deleted, at most for the time limit. If the store does not answer,
-     * this and all other releases of the client wait for 3 s together. After that the client goes on trying in the
+     * this and all other releases of the client wait for 2.5 s together. After that the client goes on trying in the
      * background. Further calls do nothing.
      *
      * @throws HoldLostException if the hold had been lost
