@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.server.password.PasswordPool;
 import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.FairQueue;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class PasswordChecks {
      */
     CompletableFuture<Boolean> matches(String address, Bytes user, Bytes password, Bytes hash) {
         PasswordPool present = pool;
-        return present == null ? missing() : present.check(hostOf(address), user, password, hash);
+        return present == null ? missing() : present.check(FairQueue.hostOf(address), user, password, hash);
     }
 
     /**
@@ -50,12 +51,7 @@ public final class PasswordChecks {
      */
     public CompletableFuture<Bytes> hash(String address, Bytes user, Bytes password) {
         PasswordPool present = pool;
-        return present == null ? missing() : present.hash(hostOf(address), user, password);
-    }
-
-    private static String hostOf(String address) {
-        int port = address.lastIndexOf(':');
-        return port < 0 ? address : address.substring(0, port);
+        return present == null ? missing() : present.hash(FairQueue.hostOf(address), user, password);
     }
 
     private static <T> CompletableFuture<T> missing() {

@@ -3,6 +3,7 @@ package dev.quorate.server.replication;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
@@ -14,8 +15,10 @@ import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Consensus.ReadIndexListener;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.runtime.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ public final class LinearizableReads {
     private final MvccStore store;
     private final Pools pools;
     private final ReadExecutor executor;
+    private final LongReads longReads;
     private final DiskWaits diskWaits;
     private final Metrics.Counter slow;
     private final Metrics.Counter failed;
@@ -54,6 +58,7 @@ public final class LinearizableReads {
         this.store = store;
         this.pools = environment.pools();
         this.executor = new ReadExecutor(pools.shortReads());
+        this.longReads = new LongReads(pools.longReads(), Threads.LONG_READS);
         this.diskWaits = new DiskWaits(environment.clock());
         this.faults = environment.faults();
         this.slow = metrics.counter(
@@ -74,15 +79,21 @@ public final class LinearizableReads {
      *     applied the read index in time
      */
     public <T> CompletableFuture<T> read(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
-        return start(linearizable, new Attempt<>(new CompletableFuture<>(), read, isShort, pools.longReads()));
+        return start(linearizable, new Attempt<>(new CompletableFuture<>(), read, isShort));
     }
 
     /**
      * Executes a read of rows in storage, as {@link #read} does. While short reads wait for the disk, those of an event
      * loop run on a pool, so that they wait side by side and delay no other call.
+     *
+     * @param address network address of the caller. With the request, it decides the turn of a {@linkplain LongReads
+     *     long read}
      */
-    public <T> CompletableFuture<T> readRows(boolean linearizable, Supplier<T> read, Supplier<Boolean> isShort) {
-        Attempt<T> attempt = new Attempt<>(new CompletableFuture<>(), read, isShort, pools.longReads());
+    public <T> CompletableFuture<T> readRows(
+            boolean linearizable, String address, RequestOp request, Supplier<T> read, Supplier<Boolean> isShort) {
+        Attempt<T> attempt = new Attempt<>(new CompletableFuture<>(), read, isShort);
+        attempt.address = address;
+        attempt.request = request;
         attempt.avoidsDisk = EventLoops.current() != null;
         return start(linearizable, attempt);
     }
@@ -113,7 +124,9 @@ public final class LinearizableReads {
         private final CompletableFuture<T> response;
         private final Supplier<T> read;
         private final Supplier<Boolean> isShort;
-        private Executor pool;
+        private String address = "";
+        private @Nullable RequestOp request;
+        private @Nullable Executor pool; // unless it is a long read
         private boolean avoidsDisk;
         private boolean measured;
 
@@ -121,11 +134,10 @@ public final class LinearizableReads {
         private @Nullable Thread caller = Thread.currentThread(); // null after readIndex has returned
         private boolean appliedInCall;
 
-        Attempt(CompletableFuture<T> response, Supplier<T> read, Supplier<Boolean> isShort, Executor pool) {
+        Attempt(CompletableFuture<T> response, Supplier<T> read, Supplier<Boolean> isShort) {
             this.response = response;
             this.read = read;
             this.isShort = isShort;
-            this.pool = pool;
         }
 
         @Override
@@ -180,8 +192,16 @@ public final class LinearizableReads {
         }
 
         @Override
-        public Executor pool() {
-            return pool;
+        public void schedule() {
+            if (pool == null) {
+                longReads.execute(address, request, this);
+                return;
+            }
+            try {
+                pool.execute(this::run);
+            } catch (RejectedExecutionException e) {
+                reject();
+            }
         }
 
         @Override
@@ -194,7 +214,7 @@ public final class LinearizableReads {
             } catch (StoreReplacedException e) {
                 store.whenReadable().whenComplete((done, failure) -> {
                     if (failure == null) {
-                        executor.execute(this);
+                        schedule();
                     } else {
                         response.completeExceptionally(EtcdError.STOPPED.exception());
                     }
@@ -233,9 +253,10 @@ public final class LinearizableReads {
      * @param task the task; may throw an expected error
      */
     public <T> CompletableFuture<T> runMaintenance(Supplier<T> task) {
-        CompletableFuture<T> response = new CompletableFuture<>();
-        executor.execute(new Attempt<>(response, task, () -> false, pools.maintenance()));
-        return response;
+        Attempt<T> attempt = new Attempt<>(new CompletableFuture<>(), task, () -> false);
+        attempt.pool = pools.maintenance();
+        attempt.schedule();
+        return attempt.response;
     }
 
     /** Executes the next part of a read that has already started, on the thread of the caller. */

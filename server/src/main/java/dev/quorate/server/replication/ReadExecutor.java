@@ -19,8 +19,8 @@ final class ReadExecutor {
         /** Returns whether the read is short and served from memory. */
         boolean isShort();
 
-        /** Returns the pool that executes the read if it is not short. */
-        Executor pool();
+        /** Executes a read that is not short in a task of its own. */
+        void schedule();
 
         /** Executes the read. */
         void run();
@@ -71,16 +71,7 @@ final class ReadExecutor {
         if (read.isShort()) {
             read.run();
         } else {
-            execute(read);
-        }
-    }
-
-    /** Executes a read in its own task. */
-    void execute(Read read) {
-        try {
-            read.pool().execute(read::run);
-        } catch (RejectedExecutionException e) {
-            read.reject();
+            read.schedule();
         }
     }
 }

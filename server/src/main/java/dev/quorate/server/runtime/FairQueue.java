@@ -1,34 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.password;
+package dev.quorate.server.runtime;
 
 import dev.quorate.api.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounded queue that serves client addresses in turn, and the users of one address in turn. An address that adds many
- * items delays other addresses by at most one item each.
+ * Bounded queue that serves client addresses in turn, and the lanes of one address in turn, such as its users. An
+ * address that adds many items delays other addresses by at most one item each.
  *
  * <p>When the queue is full, the address with the most items loses its newest one.
  *
  * <p>Not thread-safe.
  */
-final class FairQueue<T> {
+@API(status = API.Status.INTERNAL)
+public final class FairQueue<T> {
     private final int sizeMax;
     private final Map<String, Address<T>> addresses = new LinkedHashMap<>();
     private int size;
 
     /** Items of one address. Both maps of this class are ordered by turn: the first is served next. */
     private static final class Address<T> {
-        final Map<Bytes, ArrayDeque<T>> users = new LinkedHashMap<>();
+        final Map<Bytes, ArrayDeque<T>> lanes = new LinkedHashMap<>();
         int size;
     }
 
-    FairQueue(int sizeMax) {
+    public FairQueue(int sizeMax) {
         this.sizeMax = sizeMax;
     }
 
@@ -41,10 +44,9 @@ final class FairQueue<T> {
      *
      * @return the item that was dropped because the queue is full, possibly the new one; otherwise null
      */
-    @Nullable
-    T add(String address, Bytes user, T item) {
+    public @Nullable T add(String address, Bytes lane, T item) {
         Address<T> source = addresses.computeIfAbsent(address, unused -> new Address<>());
-        source.users.computeIfAbsent(user, unused -> new ArrayDeque<>()).add(item);
+        source.lanes.computeIfAbsent(lane, unused -> new ArrayDeque<>()).add(item);
         source.size++;
         size++;
         return size > sizeMax ? dropNewest() : null;
@@ -53,11 +55,11 @@ final class FairQueue<T> {
     private T dropNewest() {
         String address = largest(addresses, source -> source.size);
         Address<T> source = found(addresses, address);
-        Bytes user = largest(source.users, ArrayDeque::size);
-        ArrayDeque<T> items = found(source.users, user);
+        Bytes lane = largest(source.lanes, ArrayDeque::size);
+        ArrayDeque<T> items = found(source.lanes, lane);
         T dropped = items.removeLast();
         if (items.isEmpty()) {
-            source.users.remove(user);
+            source.lanes.remove(lane);
         }
         forgetOne(address, source);
         return dropped;
@@ -85,23 +87,39 @@ final class FairQueue<T> {
     }
 
     /** Removes the next item; returns null if the queue is empty. */
-    @Nullable
-    T poll() {
-        if (size == 0) {
-            return null;
+    public @Nullable T poll() {
+        return poll(item -> true);
+    }
+
+    /** Removes the next item that may start, if any. A lane whose first item may not start keeps its place. */
+    public @Nullable T poll(Predicate<T> mayStart) {
+        for (Map.Entry<String, Address<T>> address : addresses.entrySet()) {
+            for (Map.Entry<Bytes, ArrayDeque<T>> lane : address.getValue().lanes.entrySet()) {
+                if (mayStart.test(lane.getValue().getFirst())) {
+                    return take(address.getKey(), lane.getKey());
+                }
+            }
         }
-        String address = addresses.keySet().iterator().next();
+        return null;
+    }
+
+    private T take(String address, Bytes lane) {
         Address<T> source = found(addresses, address);
-        Bytes user = source.users.keySet().iterator().next();
-        ArrayDeque<T> items = found(source.users, user);
+        ArrayDeque<T> items = found(source.lanes, lane);
         T next = items.removeFirst();
-        source.users.remove(user);
+        source.lanes.remove(lane);
         if (!items.isEmpty()) {
-            source.users.put(user, items); // at the end
+            source.lanes.put(lane, items); // at the end
         }
         addresses.remove(address);
         addresses.put(address, source);
         forgetOne(address, source);
         return next;
+    }
+
+    /** Returns a network address without its port, so that a client gains no turns by opening more connections. */
+    public static String hostOf(String address) {
+        int port = address.lastIndexOf(':');
+        return port < 0 ? address : address.substring(0, port);
     }
 }

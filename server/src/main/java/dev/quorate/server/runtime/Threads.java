@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class Threads implements AutoCloseable {
+    /** Threads for long reads: one more than the reads of one prefix may use. */
+    public static final int LONG_READS = Math.max(2, Runtime.getRuntime().availableProcessors()) + 1;
+
     private static final int POOL_QUEUE_MAX = 10_000;
     private static final int DISK_READS_MAX = 8;
     private static final int PASSWORD_QUEUE_MAX = 2_000;
@@ -46,7 +49,7 @@ public final class Threads implements AutoCloseable {
         int cores = Runtime.getRuntime().availableProcessors();
         shortReads = pool("quorate-short-read", 1, POOL_QUEUE_MAX);
         diskReads = pool("quorate-disk-read", DISK_READS_MAX, POOL_QUEUE_MAX);
-        longReads = pool("quorate-long-read", Math.max(2, cores), POOL_QUEUE_MAX);
+        longReads = pool("quorate-long-read", LONG_READS, POOL_QUEUE_MAX);
         // At least two threads, so that a hash or a snapshot can run during a defragmentation.
         maintenance = pool("quorate-maintenance", Math.max(2, cores / 2), POOL_QUEUE_MAX);
         compaction = pool("quorate-compaction", 1, POOL_QUEUE_MAX);

@@ -143,18 +143,30 @@ public final class KvService implements Kv {
         long start = times.now();
         Supplier<Identity> reader = access.reader();
         if (request.serializable() && !access.isOpen()) {
-            return access.afterLogin(
-                    () -> reads.readRows(false, () -> timedRange(reader, request, start), () -> isShort(request)));
+            return access.afterLogin(() -> reads.readRows(
+                    false,
+                    access.address(),
+                    request,
+                    () -> timedRange(reader, request, start),
+                    () -> isShort(request)));
         }
         return reads.readRows(
-                !request.serializable(), () -> timedRange(reader, request, start), () -> isShort(request));
+                !request.serializable(),
+                access.address(),
+                request,
+                () -> timedRange(reader, request, start),
+                () -> isShort(request));
     }
 
     /** Reads the first keys of a range until they reach a size. Checks no permission. */
     CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
         counts.range();
         return reads.readRows(
-                !request.serializable(), () -> headers.fill(store.page(request, bytesMax)), () -> isShort(request));
+                !request.serializable(),
+                access.address(),
+                request,
+                () -> headers.fill(store.page(request, bytesMax)),
+                () -> isShort(request));
     }
 
     private RangeResponse timedRange(Supplier<Identity> reader, RangeRequest request, long startNanos) {
@@ -284,6 +296,8 @@ public final class KvService implements Kv {
             Supplier<Identity> reader = access.reader();
             return access.afterLogin(() -> reads.readRows(
                     !TxnExecutor.isSerializable(request),
+                    access.address(),
+                    request,
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));
         }

@@ -3,7 +3,9 @@ package dev.quorate.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.EventLoops;
 import dev.quorate.api.platform.Metrics;
@@ -162,7 +164,7 @@ class LinearizableReadsTest {
     }
 
     private CompletableFuture<Long> readRows(long nanos) {
-        return reads.readRows(true, () -> nowNanos += nanos, () -> true);
+        return reads.readRows(true, "", RangeRequest.of(Bytes.utf8("key")), () -> nowNanos += nanos, () -> true);
     }
 
     @Test
@@ -191,7 +193,8 @@ class LinearizableReadsTest {
     void rareDelaysAndLongReadsLeaveShortReadsOnTheirLoop() {
         waits.advance(1);
         onEventLoop(loop -> {
-            CompletableFuture<Long> range = reads.readRows(true, () -> nowNanos += 1_000_000_000, () -> false);
+            CompletableFuture<Long> range = reads.readRows(
+                    true, "", RangeRequest.of(Bytes.utf8("key")), () -> nowNanos += 1_000_000_000, () -> false);
             longReads.remove().run();
             assertThat(range).isCompleted();
             for (int i = 0; i < 5000; i++) {

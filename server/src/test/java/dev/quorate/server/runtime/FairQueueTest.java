@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.password;
+package dev.quorate.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
