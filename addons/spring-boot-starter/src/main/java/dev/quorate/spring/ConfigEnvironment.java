@@ -36,7 +36,10 @@ final class ConfigEnvironment {
     private final Map<String, Map<String, Object>> derived = new HashMap<>(); // the sources that processors have added
     private final Set<String> fixed = new HashSet<>(); // the added sources that a repeated run does not reproduce
     private Consumer<ConfigurableEnvironment> processors = environment -> {};
-    volatile ConfigSources current = ConfigSources.NONE;
+    volatile State current = new State(ConfigSources.NONE, List.of(), Map.of());
+
+    /** Stored properties with the results of the post-processors. Showing them again runs no post-processor. */
+    record State(ConfigSources sources, List<PropertySource<?>> processed, Map<String, Map<String, Object>> results) {}
 
     /** Called before the post-processors run, at startup and in each refresh by Spring Cloud. */
     synchronized void filesLoaded(ConfigurableEnvironment environment) {
@@ -45,7 +48,7 @@ final class ConfigEnvironment {
             put(unprocessed, source, lower);
             lower = source.getName();
         }
-        current.addTo(environment);
+        current.sources.addTo(environment);
         stored.values().forEach(content -> put(environment.getPropertySources(), content.source, null));
     }
 
@@ -67,12 +70,13 @@ final class ConfigEnvironment {
         }
     }
 
-    /**
-     * Replaces the stored properties. If a post-processor throws, the environment stays as it is.
-     *
-     * @return whether a stored source is new, and lacks the wrapper that a library has put around the other sources
-     */
+    /** Prepares and shows a state. If a post-processor throws, the environment stays as it is. */
     synchronized boolean update(ConfigSources state, ConfigurableEnvironment environment) {
+        return show(prepare(state, environment), environment);
+    }
+
+    /** Runs the post-processors without changing the environment. */
+    synchronized State prepare(ConfigSources state, ConfigurableEnvironment environment) {
         Map<String, MapPropertySource> raw = state.byName();
         List<PropertySource<?>> processed = lowestFirst(process(state, environment));
         Map<String, Map<String, Object>> results = new HashMap<>();
@@ -82,10 +86,17 @@ final class ConfigEnvironment {
                 results.put(name, values(source, raw.get(name)));
             }
         }
+        return new State(state, processed, results);
+    }
+
+    /** Returns whether a stored source is new, and lacks the wrapper that a library has put around the others. */
+    synchronized boolean show(State state, ConfigurableEnvironment environment) {
+        Map<String, MapPropertySource> raw = state.sources.byName();
+        Map<String, Map<String, Object>> results = state.results;
         MutablePropertySources all = environment.getPropertySources();
         String lower = null;
         boolean added = false;
-        for (PropertySource<?> source : processed) {
+        for (PropertySource<?> source : state.processed) {
             String name = source.getName();
             Map<String, Object> values = results.get(name);
             if (values != null && raw.containsKey(name)) {

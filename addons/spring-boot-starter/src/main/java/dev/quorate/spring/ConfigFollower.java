@@ -2,30 +2,19 @@
 package dev.quorate.spring;
 
 import dev.quorate.Quorate;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.beans.BeanUtils;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.validation.BindValidationException;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
-import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
-import org.springframework.validation.FieldError;
 
 /**
  * Applies the changes of the store to the environment while the context runs, on one thread. Until the context has
@@ -33,8 +22,7 @@ import org.springframework.validation.FieldError;
  */
 final class ConfigFollower implements SmartLifecycle {
     private static final Log LOG = LogFactory.getLog(ConfigFollower.class);
-    private static final String REFUSED =
-            "The configuration keeps its last good state, and takes no change until this is corrected: ";
+    private static final String REFUSED = "The configuration keeps its last good state: ";
     private static final long RETRY_SECONDS = 1;
     private static final boolean CLOUD = ClassUtils.isPresent(
             "org.springframework.cloud.context.scope.refresh.RefreshScope", ConfigFollower.class.getClassLoader());
@@ -50,7 +38,11 @@ final class ConfigFollower implements SmartLifecycle {
 
     // Only the thread uses the fields below.
     private final Set<ConfigPrefix> failing = new HashSet<>();
-    private ConfigSources seen; // differs from the applied state after a refusal
+    private final @Nullable ConfigBeans beans;
+    private final Set<String> held = new HashSet<>(); // the properties of rejected changes, until all of them apply
+    private ConfigSources seen; // differs from the applied state after a rejection
+    private long waited; // seconds since the last write
+    private int backoffMax; // of the last rejection
 
     ConfigFollower(
             ConfigurableApplicationContext context,
@@ -63,7 +55,8 @@ final class ConfigFollower implements SmartLifecycle {
         this.prefixes = prefixes;
         this.changes = changes;
         this.sources = sources;
-        this.seen = sources.current;
+        this.seen = sources.current.sources();
+        this.beans = CLOUD ? new ConfigBeans(context, sources) : null;
         prefixes.stream().filter(prefix -> !prefix.isOpen()).forEach(failing::add);
         thread.setDaemon(true);
     }
@@ -95,14 +88,16 @@ final class ConfigFollower implements SmartLifecycle {
 
     private void run() {
         while (!closed) {
+            boolean written;
             try {
-                var unused = changes.tryAcquire(failing.isEmpty() ? Long.MAX_VALUE : RETRY_SECONDS, TimeUnit.SECONDS);
+                long seconds = failing.isEmpty() && held.isEmpty() ? Long.MAX_VALUE : RETRY_SECONDS;
+                written = changes.tryAcquire(seconds, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 continue; // a listener has left the flag set
             }
             changes.drainPermits();
             prefixes.forEach(this::read);
-            guarded("The configuration could not be updated", this::apply);
+            guarded("The configuration could not be updated", () -> apply(written));
         }
     }
 
@@ -112,9 +107,7 @@ final class ConfigFollower implements SmartLifecycle {
         }
         try {
             prefix.follow(store, changes::release);
-            prefix.read(
-                    context.getEnvironment(),
-                    problem -> LOG.error("The configuration keeps its last good state: " + problem));
+            prefix.read(context.getEnvironment(), problem -> LOG.error(REFUSED + problem));
             if (failing.remove(prefix)) {
                 LOG.info("The configuration follows " + prefix.prefix + " now");
             }
@@ -126,127 +119,79 @@ final class ConfigFollower implements SmartLifecycle {
         }
     }
 
-    private void apply() {
-        ConfigurableEnvironment environment = context.getEnvironment();
-        ConfigSources next = ConfigSources.of(prefixes, environment);
-        if (!running || next.difference(seen).isEmpty()) {
+    private void apply(boolean written) {
+        if (!running) {
             return;
         }
+        ConfigSources next = ConfigSources.of(prefixes, context.getEnvironment());
+        Set<String> fresh = next.difference(seen);
+        boolean laterChange = !held.containsAll(seen.difference(sources.current.sources()));
         seen = next;
-        ConfigSources applied = sources.current;
-        Set<String> names = next.difference(applied);
+        waited = written || !fresh.isEmpty() ? 0 : waited + 1;
+        if (waited == 0 || (backoffMax > 0 && (Long.bitCount(waited) == 1 || waited % backoffMax == 0))) {
+            try {
+                change(next);
+                if (!held.isEmpty()) {
+                    LOG.info("The configuration matches the store again");
+                }
+                held.clear();
+                if (beans != null) {
+                    beans.recovered();
+                }
+                return;
+            } catch (ConfigRejection e) {
+                if (!fresh.isEmpty() || backoffMax != e.backoffMax) {
+                    LOG.error(REFUSED + e.getMessage() + ". Correct or delete the value in the store"
+                            + (e.backoffMax > 0 ? ", or wait for a retry" : ", or write it again to retry"));
+                }
+                backoffMax = e.backoffMax;
+                if (held.isEmpty() || !Collections.disjoint(held, fresh)) {
+                    held.addAll(fresh);
+                }
+            }
+        }
+        if (laterChange) { // has waited one round, in which a correction could have made the whole state valid
+            try {
+                change(next.keeping(held, sources.current.sources()));
+            } catch (ConfigRejection e) {
+                held.addAll(next.difference(sources.current.sources()));
+                LOG.error(REFUSED + e.getMessage() + ". This change now waits for the one that was rejected earlier");
+            }
+        }
+    }
+
+    /** Applies a state completely, or throws {@link ConfigRejection} and keeps the current one. */
+    private void change(ConfigSources next) {
+        ConfigurableEnvironment environment = context.getEnvironment();
+        Set<String> names = next.difference(sources.current.sources());
         if (names.isEmpty()) {
             return;
         }
-        List<Runnable> trials = CLOUD ? Cloud.trials(context) : List.of();
+        ConfigEnvironment.State state;
         try {
-            if (sources.update(next, environment) && CLOUD) {
-                guarded("A listener of the changed environment has failed", () -> Cloud.invite(context));
-            }
-        } catch (RuntimeException e) {
-            LOG.error(REFUSED + e.getMessage());
-            return;
+            state = sources.prepare(next, environment);
+        } catch (RuntimeException | Error e) {
+            throw ConfigRejection.byProcessor(e);
         }
-        if (!fits(() -> trials.forEach(ConfigFollower::attempt))) {
-            sources.update(applied, environment);
-            return;
-        }
-        if (CLOUD && !fits(() -> Cloud.rebind(context, names))) { // a bean that had no trial
-            sources.update(applied, environment);
-            fits(() -> Cloud.rebind(context, names));
-            return;
+        if (beans == null) {
+            sources.show(state, environment);
+        } else {
+            beans.change(state, waited > 0);
         }
         LOG.info("The configuration has changed: " + names.toString().replaceAll("\\p{Cntrl}", "?"));
-        if (CLOUD) {
-            guarded("The refresh scope could not be refreshed", () -> Cloud.refresh(context));
+        if (beans != null) {
+            beans.publish(names);
         }
         guarded(
                 "A listener of the changed configuration has failed",
                 () -> context.publishEvent(new QuorateConfigChangedEvent(context, names)));
     }
 
-    private static void attempt(Runnable trial) {
-        try {
-            trial.run();
-        } catch (RuntimeException e) { // a setter may need an injected field, which a new instance lacks
-            if (!(NestedExceptionUtils.getRootCause(e) instanceof NullPointerException)) {
-                throw e;
-            }
-        }
-    }
-
-    /** Returns false if a bean refuses a value. */
-    private static boolean fits(Runnable binding) {
-        try {
-            binding.run();
-        } catch (Throwable e) {
-            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                if (cause instanceof BindException refusal) { // its causes quote the value
-                    LOG.error(REFUSED + "the value of " + property(refusal) + " does not fit its bean");
-                    return false;
-                }
-            }
-            LOG.error("A listener of the changed environment has failed", e);
-        }
-        return true;
-    }
-
-    private static String property(BindException refusal) {
-        if (refusal.getCause() instanceof BindValidationException invalid) {
-            return invalid.getValidationErrors().getAllErrors().stream()
-                    .map(error -> invalid.getValidationErrors().getName()
-                            + (error instanceof FieldError field ? "." + field.getField() : ""))
-                    .collect(Collectors.joining(", "));
-        }
-        return refusal.getName().toString();
-    }
-
-    private static void guarded(String failure, Runnable step) {
+    static void guarded(String failure, Runnable step) {
         try {
             step.run();
         } catch (Throwable e) { // code of the application, which must not end the thread
             LOG.error(failure, e);
-        }
-    }
-
-    /** Is loaded only with Spring Cloud. Its own refresher would load all files and other imports again. */
-    private static final class Cloud {
-        /** Returns steps that each bind a new instance of a bean. Binding the bean itself cannot be undone. */
-        static List<Runnable> trials(ConfigurableApplicationContext context) {
-            List<Runnable> trials = new ArrayList<>();
-            for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-                Set<String> never = rebinder.getNeverRefreshable();
-                for (String name : context.getBeanNamesForAnnotation(ConfigurationProperties.class)) {
-                    try {
-                        Class<?> type = ClassUtils.getUserClass(Objects.requireNonNull(context.getType(name)));
-                        var binder = context.getBean(ConfigurationPropertiesBindingPostProcessor.class);
-                        Runnable trial =
-                                () -> binder.postProcessBeforeInitialization(BeanUtils.instantiateClass(type), name);
-                        if (!never.contains(name)
-                                && !never.contains(type.getName())
-                                && !AutoCloseable.class.isAssignableFrom(type)) { // which may open a resource
-                            trial.run(); // a trial that fails before the change says nothing about the change
-                            trials.add(trial);
-                        }
-                    } catch (RuntimeException e) {
-                        LOG.debug("A change cannot be tried on a new instance of " + name);
-                    }
-                }
-            }
-            return trials;
-        }
-
-        /** Lets libraries wrap new sources. Spring Cloud rebinds only if the event comes from the context. */
-        static void invite(ConfigurableApplicationContext context) {
-            context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), Set.of()));
-        }
-
-        static void rebind(ConfigurableApplicationContext context, Set<String> names) {
-            context.publishEvent(new EnvironmentChangeEvent(context, names));
-        }
-
-        static void refresh(ConfigurableApplicationContext context) {
-            context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
         }
     }
 }

@@ -3,11 +3,14 @@ package dev.quorate.spring;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -58,6 +61,33 @@ record ConfigSources(Map<String, List<MapPropertySource>> byPlace) {
         names.addAll(after.keySet());
         names.removeIf(name -> Objects.equals(before.get(name), after.get(name)));
         return names;
+    }
+
+    /** Returns this state, except that the named properties are as in the former one. */
+    ConfigSources keeping(Set<String> names, ConfigSources former) {
+        Map<String, List<MapPropertySource>> mixed = new HashMap<>();
+        byPlace.forEach((place, sources) -> {
+            List<MapPropertySource> copies = new ArrayList<>();
+            sources.forEach(source -> copies.add(copy(source, name -> !names.contains(name))));
+            int position = 0;
+            for (MapPropertySource source : former.byPlace.getOrDefault(place, List.of())) {
+                MapPropertySource kept = copy(source, names::contains);
+                if (copies.contains(kept)) { // sources are equal if their names are
+                    position = copies.indexOf(kept);
+                    copies.get(position++).getSource().putAll(kept.getSource());
+                } else {
+                    copies.add(position++, kept);
+                }
+            }
+            mixed.put(place, copies);
+        });
+        return new ConfigSources(mixed);
+    }
+
+    private static MapPropertySource copy(MapPropertySource source, Predicate<String> names) {
+        Map<String, Object> values = new LinkedHashMap<>(source.getSource());
+        values.keySet().removeIf(names.negate());
+        return new OriginTrackedMapPropertySource(source.getName(), values);
     }
 
     private Map<String, List<List<Object>>> values() {

@@ -4,6 +4,7 @@ package dev.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
+import dev.quorate.Txn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -376,8 +378,10 @@ class ConfigComparisonTest {
             context.getBean(Quorate.class).put("shop/scoped.size", "many");
             Conditions.await(() -> !events.isEmpty() || rejections(output).count() == 1);
             assertThat(events).isEmpty();
-            context.getBean(Quorate.class).put("shop/injected.value", "new");
-            context.getBean(Quorate.class).put("shop/scoped.size", "2");
+            context.getBean(Quorate.class)
+                    .txn()
+                    .then(Txn.put("shop/injected.value", "new"), Txn.put("shop/scoped.size", "2"))
+                    .commit();
             assertThat(events.take()).containsExactly("injected.value", "scoped.size");
             assertThat(context.getBean(Injected.class).value).isEqualTo("new");
             assertThat(context.getBean(Scoped.class).getSize()).isEqualTo(2);
@@ -407,9 +411,11 @@ class ConfigComparisonTest {
             events.take();
             assertThat(context.getBean(Shop.class).size).isEqualTo(7);
 
-            context.getBean(Quorate.class).put("shop/c.properties", "shop.partners.a=1\nshop.size=-LATE");
+            context.getBean(Quorate.class)
+                    .put("shop/c.properties", "shop.partners.a=1\nshop.size=-LATE\nlogging.level.rejected=trace");
             Conditions.await(() -> rejections(output).count() == 1);
             assertThat(context.getBean(Shop.class).partners).isEmpty();
+            Conditions.await(() -> !LogFactory.getLog("rejected").isTraceEnabled());
         }
     }
 

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Saves the objects that a binding would change, and binds nothing. Binding the former properties is no undo: it keeps
+ * added map entries, and fields that had no property. Following the binder leaves the bean's collaborators alone.
+ */
+final class ConfigSnapshot implements BindHandler {
+    private final List<Runnable> saved = new ArrayList<>();
+
+    @Override
+    public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        boolean nested = context.getDepth() == 0;
+        boolean single = false;
+        for (var source : context.getSources()) {
+            nested |= source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT;
+            single |= source.getConfigurationProperty(name) != null;
+        }
+        var getter = target.getValue();
+        Object value = getter != null && (nested || single) ? getter.get() : null;
+        if (value instanceof Map<?, ?> map) {
+            saveEntries(map);
+        } else if (value instanceof Collection<?> collection) {
+            saveElements(collection);
+        } else if (value != null && nested && !value.getClass().isArray()) {
+            saveFields(value);
+            return target;
+        }
+        return null;
+    }
+
+    private <K, V> void saveEntries(Map<K, V> map) {
+        Map<K, V> copy = new LinkedHashMap<>(map);
+        saved.add(() -> {
+            if (!copy.equals(map)) { // an unchanged one may be immutable
+                map.keySet().retainAll(copy.keySet());
+                map.putAll(copy);
+            }
+        });
+    }
+
+    private <E> void saveElements(Collection<E> collection) {
+        List<E> copy = new ArrayList<>(collection);
+        saved.add(() -> {
+            if (!copy.equals(new ArrayList<>(collection))) {
+                collection.clear();
+                collection.addAll(copy);
+            }
+        });
+    }
+
+    private void saveFields(Object owner) {
+        ReflectionUtils.doWithFields(owner.getClass(), field -> {
+            if ((field.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) == 0 && field.trySetAccessible()) {
+                Object value = field.get(owner);
+                saved.add(() -> ReflectionUtils.setField(field, owner, value));
+            }
+        });
+    }
+
+    void restore() {
+        saved.forEach(Runnable::run);
+    }
+}
