@@ -102,7 +102,8 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring-cloud-context.version>4.3.3</spring-cloud-context.version>
+    <spring-cloud.version>4.3.3</spring-cloud.version>
+    <shedlock.version>6.10.0</shedlock.version>
     <spring-security.version>6.5.11</spring-security.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <vertx.version>5.2.5</vertx.version>

@@ -5,7 +5,7 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>quorate-spring-boot-starter</artifactId>
   <name>Quorate Spring Boot starter</name>
-  <description>The bean Quorate for Spring Boot 3.5 and 4, with imported configuration, health, metrics and a LockRegistry.</description>
+  <description>The bean Quorate for Spring Boot 3.5 and 4, with imported configuration, health, metrics, locks and service discovery.</description>
 
   <properties>
     <module.name>dev.quorate.spring</module.name>
@@ -29,7 +29,11 @@
     </dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>${spring-cloud-context.version}</version><scope>provided</scope>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>${spring-cloud.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>${shedlock.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>${spring-cloud.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- Without its annotations, javac warns about the classes of the actuator. -->
@@ -57,6 +61,8 @@
         <configuration>
           <ignoredDependencies>
             <dependency>org.springframework*</dependency> <!-- Boot selects the jars of the framework -->
+            <dependency>io.projectreactor:reactor-core</dependency> <!-- Spring Integration selects these two -->
+            <dependency>org.reactivestreams:reactive-streams</dependency>
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
             <dependency>dev.quorate:quorate-server</dependency> <!-- these are found at run time -->
             <dependency>org.yaml:snakeyaml</dependency>

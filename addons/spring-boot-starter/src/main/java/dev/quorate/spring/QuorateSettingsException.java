@@ -26,4 +26,10 @@ final class QuorateSettingsException extends RuntimeException {
         super(message);
         this.action = action;
     }
+
+    static QuorateSettingsException missingLibrary(String property, String artifact) {
+        return new QuorateSettingsException(
+                property + " is true, but " + artifact + " is not on the class path",
+                "Add this dependency, or remove the property.");
+    }
 }

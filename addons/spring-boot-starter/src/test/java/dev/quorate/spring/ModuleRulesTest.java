@@ -72,7 +72,12 @@ class ModuleRulesTest {
 
     @Test
     void describesEachProperty() throws IOException {
-        List<String> names = properties("quorate", QuorateProperties.class).toList();
+        List<String> names = Stream.of(
+                        properties("quorate", QuorateProperties.class),
+                        properties("quorate.discovery", DiscoveryProperties.class),
+                        Stream.of("quorate.shedlock.enabled", "quorate.shedlock.prefix"))
+                .flatMap(group -> group)
+                .toList();
         assertThat(find(
                         "\"(quorate\\.[^\"]+)\", \"type\"",
                         Path.of("src/main/resources/META-INF/spring-configuration-metadata.json")))

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.context.SmartLifecycle;
+
+class ServiceDiscoveryTest {
+    private static final String CACHE = "spring.cloud.loadbalancer.cache.enabled";
+
+    private final Quorate store = Quorate.open("mem:");
+    private final ApplicationContextRunner disabled = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(QuorateDiscoveryAutoConfiguration.class))
+            .withBean(Quorate.class, () -> store.namespace(""));
+    private final ApplicationContextRunner enabled = disabled.withPropertyValues("quorate.discovery.enabled=true");
+    private final ApplicationContextRunner billing = enabled.withPropertyValues(
+            "spring.application.name=billing",
+            "server.address=127.0.0.1",
+            "local.server.port=8080",
+            "quorate.discovery.shutdown-delay=0");
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private List<String> keys() {
+        return store.list("").map(Entry::key).toList();
+    }
+
+    @Test
+    void changesNothingUnlessEnabled() {
+        for (ApplicationContextRunner runner :
+                List.of(disabled, billing.withPropertyValues("spring.cloud.discovery.enabled=false"))) {
+            runner.run(context -> {
+                assertThat(context).doesNotHaveBean(DiscoveryClient.class);
+                assertThat(context.getEnvironment().getProperty(CACHE)).isNull();
+                assertThat(keys()).isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void namesTheMissingLibrary() {
+        enabled.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
+                .run(context -> assertThat(new QuorateFailureAnalyzer()
+                                .analyze(context.getStartupFailure())
+                                .getDescription())
+                        .contains("quorate.discovery.enabled", "spring-cloud-commons"));
+    }
+
+    @Test
+    void disablesTheCacheOfTheLoadBalancerByDefault() {
+        enabled.run(context ->
+                assertThat(context.getEnvironment().getProperty(CACHE)).isEqualTo("false"));
+        enabled.withPropertyValues(CACHE + "=true")
+                .run(context ->
+                        assertThat(context.getEnvironment().getProperty(CACHE)).isEqualTo("true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            other=1,                                                        http://127.0.0.1:8080
+            server.ssl.bundle=web,                                          https://127.0.0.1:8080
+            server.ssl.bundle=web server.ssl.enabled=false,                 http://127.0.0.1:8080
+            server.ssl.bundle=web quorate.discovery.secure=false,           http://127.0.0.1:8080
+            quorate.discovery.host=::1,                                     http://[::1]:8080
+            quorate.discovery.host=shop_web_1 quorate.discovery.port=9090,  http://shop_web_1:9090
+            """)
+    void findsItselfWithBothClients(String properties, URI uri) {
+        billing.withPropertyValues(properties.split(" "))
+                .withPropertyValues("quorate.discovery.metadata.zone=a&b=c 100%")
+                .run(context -> {
+                    DiscoveryClient client = context.getBean(DiscoveryClient.class);
+                    Conditions.await(() -> client.getServices().equals(List.of("billing")));
+                    ServiceInstance found = client.getInstances("billing").get(0);
+                    assertThat(found.getUri()).isEqualTo(uri);
+                    assertThat(found.getMetadata()).isEqualTo(Map.of("zone", "a&b=c 100%"));
+                    ReactiveDiscoveryClient reactive = context.getBean(ReactiveDiscoveryClient.class);
+                    assertThat(reactive.getInstances("billing").toIterable()).containsExactly(found);
+                    assertThat(reactive.getServices().toIterable()).containsExactly("billing");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local.server.port=-1", "spring.cloud.service-registry.auto-registration.enabled=false"})
+    void looksUpWithoutRegistering(String property) {
+        store.put("services/stock/a", "10.0.0.1:80");
+        billing.withPropertyValues(property).run(context -> {
+            assertThat(context.getBean(DiscoveryClient.class).getServices()).containsExactly("stock");
+            assertThat(keys()).containsExactly("services/stock/a");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.application.name=",
+                "spring.application.name=a/b",
+                "quorate.discovery.port=0",
+                "quorate.discovery.host=http://a"
+            })
+    void rejectsAnInstanceThatClientsCouldNotFind(String property) {
+        billing.withPropertyValues(property)
+                .run(context -> assertThat(new QuorateFailureAnalyzer()
+                                .analyze(context.getStartupFailure())
+                                .getDescription())
+                        .contains("Cannot register"));
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void isRegisteredOnlyWhileTheWebServerAcceptsRequests() {
+        List<List<String>> seen = new ArrayList<>();
+        SmartLifecycle webServer = new SmartLifecycle() {
+            @Override
+            public void start() {
+                seen.add(keys());
+            }
+
+            @Override
+            public void stop() {
+                seen.add(keys());
+            }
+
+            @Override
+            public boolean isRunning() {
+                return !seen.isEmpty();
+            }
+
+            @Override
+            public int getPhase() {
+                return WebServerGracefulShutdownLifecycle.SMART_LIFECYCLE_PHASE;
+            }
+        };
+        billing.withBean("webServer", SmartLifecycle.class, () -> webServer).run(context -> seen.add(keys()));
+        assertThat(seen).containsExactly(List.of(), List.of("services/billing/127.0.0.1:8080"), List.of());
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void followsChangesAndSkipsMalformedEntries(CapturedOutput output) {
+        store.put("services/stock", "10.0.0.1:80");
+        enabled.run(context -> {
+            DiscoveryClient client = context.getBean(DiscoveryClient.class);
+            for (String value : List.of("", "{}", "a", "a:65536", "ftp://a:1", "a:1?b=%", "[:::]:1")) {
+                store.put("services/stock/bad" + value, value);
+            }
+            store.put("services/stock/a", "10.0.0.1:80\n");
+            Conditions.await(() -> !client.getInstances("stock").isEmpty());
+            assertThat(client.getInstances("stock"))
+                    .extracting(ServiceInstance::getInstanceId)
+                    .containsExactly("a");
+            store.delete("services/stock/a");
+            Conditions.await(() -> client.getServices().isEmpty());
+            assertThat(output).contains("ignores the key services/stock.", "ignores the key services/stock/bad{}.");
+        });
+    }
+
+    @Test
+    void replacesAViewThatHasFailed() throws InterruptedException {
+        AtomicBoolean first = new AtomicBoolean(true);
+        InvocationHandler failingOnce = (self, method, arguments) -> first.getAndSet(false)
+                ? store.view("services/", changes -> {
+                    throw new IllegalStateException("injected failure");
+                })
+                : method.invoke(store, arguments);
+        Quorate unlucky = (Quorate)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Quorate.class}, failingOnce);
+        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(unlucky, "services/")) {
+            client.start();
+            store.put("services/stock/a", "10.0.0.1:80");
+            Conditions.await(() -> !client.getServices().isEmpty());
+            assertThat(client.getInstances("stock")).hasSize(1);
+        }
+    }
+
+    @Test
+    void answersWithoutTheStore() {
+        store.put("services/stock/a", "10.0.0.1:80");
+        enabled.run(context -> {
+            store.close();
+            assertThat(context.getBean(DiscoveryClient.class).getInstances("stock"))
+                    .hasSize(1);
+        });
+    }
+}
