@@ -43,7 +43,12 @@ final class ClaimHold implements Hold {
 
     @Override
     public Hold expireAfter(Duration time) {
-        claim.expireAfter(TimeUnit.NANOSECONDS.convert(Arguments.present(time, "maximum hold time")));
+        try {
+            claim.expireAfter(TimeUnit.NANOSECONDS.convert(Arguments.positive(time, "maximum hold time")));
+        } catch (IllegalArgumentException | NullPointerException e) {
+            claim.release(); // a caller that has chained this call to its lock call has no hold to close
+            throw e;
+        }
         return this;
     }
 

@@ -14,10 +14,12 @@ final class CleanupDeadline {
     /** Longer than an election. An embedded member without a quorum then needs two more seconds to stop. */
     private static final long PATIENCE_MILLIS = 2500;
 
+    private static final long LAST_CHANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Scheduler scheduler;
     private final WorkLog log;
-    private boolean running; // guarded by this, like the fields below
-    private long deadlineNanos;
+    private volatile boolean running;
+    private long deadlineNanos; // guarded by this, like the next field
     private boolean reported;
 
     CleanupDeadline(Scheduler scheduler) {
@@ -25,9 +27,15 @@ final class CleanupDeadline {
         log = new WorkLog(scheduler, () -> "the client");
     }
 
-    /** Called when the store has granted, renewed or revoked a lease. */
-    synchronized void answered() {
+    /** Called when the store has executed a write, or renewed a lease. */
+    void answered() {
         running = false;
+    }
+
+    /** Gives the last clean-up a moment even after the deadline, because the store may have come back unnoticed. */
+    synchronized void beforeLastCleanup() {
+        long least = scheduler.nanos() + LAST_CHANCE_NANOS;
+        deadlineNanos = least - deadlineNanos > 0 ? least : deadlineNanos;
     }
 
     /** Waits for any outcome of some clean-up, until the shared deadline, and for the given time at most. */
@@ -63,6 +71,6 @@ final class CleanupDeadline {
             reported = true;
         }
         log.warn("no longer waits for the release of locks, leaderships and registrations, because the store has been"
-                + " unavailable for " + PATIENCE_MILLIS + " ms; their keys expire one TTL after it is back");
+                + " unavailable for " + PATIENCE_MILLIS + " ms; their keys go at the latest one TTL after it is back");
     }
 }

@@ -187,7 +187,9 @@ final class Context {
      * @throws UnknownOutcomeException if it has failed but may take effect
      */
     <T> T write(Supplier<CompletableFuture<T>> call) {
-        return call(call, true);
+        T response = call(call, true);
+        client.cleanup.answered();
+        return response;
     }
 
     /** Called after an operation that may have taken keys from their leases. */

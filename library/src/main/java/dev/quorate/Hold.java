@@ -51,6 +51,7 @@ public interface Hold extends AutoCloseable {
      *
      * @param time counted from now; replaces an earlier one, unless that has passed
      * @return this hold
+     * @throws IllegalArgumentException if the time is not positive; the hold is then given up
      */
     default Hold expireAfter(Duration time) {
         throw new UnsupportedOperationException("this implementation of a hold lacks the method expireAfter");

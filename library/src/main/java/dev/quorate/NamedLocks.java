@@ -15,8 +15,8 @@ import org.apiguardian.api.API;
  * Locks of a store as {@link Lock}, reentrant for each thread and with independent names. Thread-safe.
  *
  * <p>The locks are as {@linkplain Quorate#lock(String) fair} as those of the store, and an instance remembers only
- * those that are held. Two instances exclude each other like two processes, also on one thread, so a program needs one
- * for each prefix.
+ * those that their owner has not unlocked. Two instances exclude each other like two processes, also on one thread, so
+ * a program needs one for each prefix.
  *
  * <p>A lock can be {@linkplain Hold lost}. Its owner then gets {@link HoldLostException} when it locks again, and from
  * its last {@code unlock}. The locks have no conditions.
@@ -51,7 +51,7 @@ public final class NamedLocks {
 
     /**
      * Creates locks with a {@linkplain Hold#expireAfter maximum hold time}, which counts from a thread's outermost
-     * acquisition.
+     * acquisition. The owner of an expired lock must still unlock it.
      */
     public NamedLocks(Quorate store, String prefix, Duration maxHoldTime) {
         this.store = Arguments.present(store, "store");

@@ -298,7 +298,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Returns the key of the holder of a lock, if it has one. The value names the holding process as {@code PID@HOST}.
      * It is empty for other clients, such as {@code etcdctl lock}. A holder that has died is named until its key
-     * expires.
+     * expires. The result is also empty while another key under {@code NAME/} blocks the lock; a {@link #list(String)
+     * list} shows that key.
      */
     default Optional<Entry> holder(String name) {
         return holder(Arguments.utf8(name, "name"));

@@ -141,6 +141,9 @@ abstract class HoldCases extends QuorateCases {
         assertThatThrownBy(stuck::close).isInstanceOf(HoldLostException.class);
         store.lock(name).close();
         assertThatThrownBy(next::unlock).isInstanceOf(HoldLostException.class);
+        assertThatThrownBy(() -> client.lock(name).expireAfter(Duration.ofSeconds(-1)))
+                .isInstanceOf(IllegalArgumentException.class);
+        awaitQueue(0);
     }
 
     @Test
