@@ -29,6 +29,12 @@ test('the view of the cluster', async (t) => {
     assert.match(await page.getByRole('group', { name: 'Size' }).textContent(), /B of 2\.0 GiB/);
   });
 
+  await t.test('shows the problems, version and size of every member', async () => {
+    for (const member of members) {
+      await until(`the report of ${member.name}`, async () => /^none,\d+\.\d+\.\d+[^,]*,[\d.]+ \w*B$/.test((await cells(member)).slice(5, 8).join()));
+    }
+  });
+
   await t.test('plots requests and their latency', async () => {
     const legend = (name) => page.getByRole('figure', { name }).textContent();
     await until('rates and latencies above zero', async () => {
@@ -69,20 +75,24 @@ test('the view of the cluster', async (t) => {
 
   await t.test('shows an alarm until it is disarmed', async () => {
     const alarm = (action) => until(action, () => own.call('/v3/maintenance/alarm', { action, memberID: ids[1], alarm: 'NOSPACE' }));
-    await region('Problems').getByText('This member sees no problem.').waitFor();
+    await region('Problems').getByText('No member sees a problem.').waitFor();
     await alarm('ACTIVATE');
-    await region('Problems').getByRole('alert').filter({ hasText: /alarms.nospace.*the alarm NOSPACE of m2/ }).waitFor();
+    await region('Problems').getByRole('alert').filter({ hasText: /^m1, m2, m3: alarms.nospace.*the alarm NOSPACE of m2/ }).waitFor();
     await page.emulateMedia({ colorScheme: 'dark' });
     await screenshot(page, 'cluster-alarm-dark');
     await alarm('DEACTIVATE');
-    await region('Problems').getByText('This member sees no problem.').waitFor();
+    await region('Problems').getByText('No member sees a problem.').waitFor();
   });
 
   await t.test('shows that a stopped member falls behind', async () => {
     await third.stop();
     await until('a write', () => own.put('a', 'c'));
     await whileLeading(own, 'lag', async () => /^not connected,[1-9][\d,]* entr/.test((await cells(third)).slice(3, 5).join()));
-    await region('Problems').getByText(/cannot connect to m3 at .*Remedy/).waitFor();
+    await region('Problems').getByText(/m2: .*cannot connect to m3 at .*Remedy/).waitFor();
+    await region('Problems').getByText('m3 was not checked: ').waitFor();
+    assert.deepEqual((await cells(third)).slice(5, 8), ['not checked', '–', '–']);
+    assert.match((await cells(other))[5], /^\w+\.\w+/);
+    await screenshot(page, 'cluster-member-down-dark');
   });
 
   await t.test('works without a majority, and drops its figures when the member is gone', async () => {

@@ -2,8 +2,10 @@
 package dev.quorate.api.inbound;
 
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
 /** Services of a member. Thread-safe. */
@@ -66,6 +68,12 @@ public interface Services {
      */
     default List<Problem> problems() {
         return health().problems();
+    }
+
+    /** Asks all members for their state; by default, none. Fails only if the caller is no valid user. */
+    @API(status = API.Status.INTERNAL)
+    default CompletableFuture<List<MemberReport>> memberReports() {
+        return CompletableFuture.completedFuture(List.of());
     }
 
     /**

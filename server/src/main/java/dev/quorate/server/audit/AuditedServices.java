@@ -14,8 +14,10 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 
@@ -112,6 +114,11 @@ public final class AuditedServices implements Services, Delegate.Source {
     @Override
     public List<Problem> problems() {
         return services.problems();
+    }
+
+    @Override
+    public CompletableFuture<List<MemberReport>> memberReports() {
+        return services.memberReports();
     }
 
     @Override

@@ -13,10 +13,12 @@ import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.recipe.Recipes;
 import dev.quorate.server.access.Access;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The services of a member with the permissions of one caller. Thread-safe. */
 final class CallerServices implements Services {
@@ -92,6 +94,11 @@ final class CallerServices implements Services {
     @Override
     public List<Problem> problems() {
         return access.isAdmin() ? all.problems() : health().problems();
+    }
+
+    @Override
+    public CompletableFuture<List<MemberReport>> memberReports() {
+        return access.asUser(() -> all.reports.collect(access.isAdmin()));
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.quorate.schema.VersionsRecord;
 import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.PeerErrorMessages;
+import dev.quorate.server.replication.PeerReports;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,13 +53,15 @@ public final class PeerCallHandlers {
      * @param catchUp waits until committed entries are applied
      * @param maintenance hashes the store
      * @param reads executes linearizable reads
+     * @param reports reports the state of this member
      */
     record HandlerServices(
             Promotions promotions,
             LeaseService leases,
             ApplyCatchUp catchUp,
             MaintenanceService maintenance,
-            LinearizableReads reads) {}
+            LinearizableReads reads,
+            PeerReports reports) {}
 
     public PeerCallHandlers(Membership membership, PeerCalls calls) {
         this.membership = membership;
@@ -71,6 +74,9 @@ public final class PeerCallHandlers {
         calls.handle(PeerCallNames.TIME_TO_LIVE, request -> serve(services -> timeToLive(services, request)));
         calls.handle(PeerCallNames.HASH_KV, request -> serve(services -> hash(services, request)));
         calls.handle(PeerCallNames.DOWNGRADE_ENABLED, request -> serve(this::downgradeEnabled));
+        calls.handle(
+                PeerReports.CALL,
+                request -> serve(services -> services.reports().answer(request)));
     }
 
     /** Starts to handle calls that need the services. */

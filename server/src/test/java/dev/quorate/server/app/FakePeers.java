@@ -45,6 +45,10 @@ public final class FakePeers implements PeerTransport, PeerCalls {
         return this;
     }
 
+    public synchronized void answerLater(CompletionStage<Bytes> answer) {
+        answers.add(answer);
+    }
+
     public synchronized FakePeers fail(Reason reason, String text) {
         answers.add(CompletableFuture.failedFuture(new PeerCallException(reason, text)));
         return this;

@@ -61,6 +61,7 @@ public final class TestMember implements AutoCloseable {
     private final Thread testThread = Thread.currentThread();
 
     public final FakePeers peers = new FakePeers();
+    public final ProblemList problems = ProblemList.unused();
     public final CountedMetrics metrics = new CountedMetrics();
     public final CompletableFuture<Throwable> fault = new CompletableFuture<>();
     public final List<String> pooled = new CopyOnWriteArrayList<>(); // name of the pool of each executed task
@@ -142,7 +143,7 @@ public final class TestMember implements AutoCloseable {
                         null,
                         fault::complete,
                         budgetBytes == 0 ? MemoryBudget.ofJvm() : new MemoryBudget(budgetBytes),
-                        ProblemList.unused()),
+                        problems),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
         member.join(log);

@@ -92,6 +92,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
                                     services, shown, new StatusRoutes.Reports(shown::text, reportPool(running))));
             if (http.console()) {
                 sets.add(http.gateway() ? new ConsoleRoutes(pool) : ConsoleRoutes.withoutGateway());
+                sets.add(StatusRoutes.ofConsole(services));
             }
             if (http.gateway()) {
                 Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop

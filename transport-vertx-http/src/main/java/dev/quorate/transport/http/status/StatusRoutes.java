@@ -2,12 +2,16 @@
 package dev.quorate.transport.http.status;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
@@ -88,6 +92,22 @@ public final class StatusRoutes implements RouteSet {
         return () -> routes;
     }
 
+    /** Creates the route from which the console reads the state of all members. */
+    public static RouteSet ofConsole(Services services) {
+        return () -> Map.of(
+                "/console/members",
+                get(request -> services.as(request.caller())
+                        .memberReports()
+                        .thenApply(StatusRoutes::members)
+                        .exceptionally(StatusRoutes::rejection)));
+    }
+
+    private static Page rejection(Throwable failure) {
+        boolean noUser = EtcdException.causeOf(failure) instanceof EtcdException known
+                && (known.is(EtcdError.USER_EMPTY) || known.is(EtcdError.INVALID_AUTH_TOKEN));
+        return Page.error(noUser ? 401 : 503, FailureText.of(failure));
+    }
+
     @Override
     public Map<String, Handler> routes() {
         Map<String, Handler> routes = common(caller -> services.as(caller).problems());
@@ -125,8 +145,22 @@ public final class StatusRoutes implements RouteSet {
                         + JsonWriter.quote(storage.isEmpty() ? "unknown" : storage) + "}");
     }
 
+    private static Page members(List<MemberReport> reports) {
+        StringJoiner list = new StringJoiner(",", "{\"members\":[", "]}\n");
+        for (MemberReport one : reports) {
+            list.add("{\"id\":\"" + Long.toHexString(one.id()) + "\",\"version\":" + JsonWriter.quote(one.version())
+                    + ",\"size\":" + one.sizeBytes() + ",\"notChecked\":" + JsonWriter.quote(one.notChecked())
+                    + ",\"problems\":" + json(one.problems()) + "}");
+        }
+        return Page.ok("application/json", list.toString()).with("Cache-Control", "no-store");
+    }
+
     private static Page problems(List<Problem> problems) {
-        StringJoiner list = new StringJoiner(",", "{\"problems\":[", "]}\n");
+        return Page.ok("application/json", "{\"problems\":" + json(problems) + "}\n");
+    }
+
+    private static String json(List<Problem> problems) {
+        StringJoiner list = new StringJoiner(",", "[", "]");
         for (Problem one : problems) {
             list.add(new JsonWriter()
                     .string("code", one.code())
@@ -138,7 +172,7 @@ public final class StatusRoutes implements RouteSet {
                     .string("details", one.details())
                     .toText());
         }
-        return Page.ok("application/json", list.toString());
+        return list.toString();
     }
 
     /** Returns a page with metrics, compressed if the client accepts that. */

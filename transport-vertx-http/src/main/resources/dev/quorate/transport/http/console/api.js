@@ -46,12 +46,12 @@ async function reasonOf(path, response) {
 /**
  * Sends a request. One that is refused for its token had no effect, so it is sent again after a login.
  * @param {string} path
- * @param {object} request
+ * @param {object | undefined} request undefined for a GET
  * @param {AbortSignal | undefined} signal
  * @param {Record<string, string>} [headers]
  * @returns {Promise<Response>}
  */
-async function post(path, request, signal, headers) {
+async function send(path, request, signal, headers) {
   for (;;) {
     const token = sessionStorage.getItem("token");
     const late = new AbortController();
@@ -60,7 +60,7 @@ async function post(path, request, signal, headers) {
     try {
       // Relative, so that the path prefix of a reverse proxy stays.
       response = await fetch(`..${path}`, {
-        method: "POST",
+        method: request ? "POST" : "GET",
         headers: { "Content-Type": "application/json", ...headers, ...(token ? { Authorization: token } : {}) },
         body: JSON.stringify(request),
         signal: signal ? AbortSignal.any([signal, late.signal]) : late.signal,
@@ -83,12 +83,12 @@ async function post(path, request, signal, headers) {
 /**
  * Returns the response to a request, or rejects with the text of the server.
  * @param {string} path such as /v3/kv/range
- * @param {object} request
+ * @param {object | undefined} request undefined for a GET
  * @param {AbortSignal} [signal]
  * @returns {Promise<any>}
  */
 export async function call(path, request, signal) {
-  return (await post(path, request, signal)).json();
+  return (await send(path, request, signal)).json();
 }
 
 /**
@@ -100,7 +100,7 @@ export async function call(path, request, signal) {
  */
 export async function stream(path, request, onMessage, signal) {
   // A member without a leader ends the stream. Otherwise its silence would look like no change.
-  const { body } = await post(path, request, signal, { "Grpc-Metadata-Hasleader": "true" });
+  const { body } = await send(path, request, signal, { "Grpc-Metadata-Hasleader": "true" });
   if (!body) return;
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   try {

@@ -1,13 +1,14 @@
-// The cluster as the member that served the page knows it. No call here needs a leader or adds an entry to the log:
-// the view must work when the majority is lost. That is why the alarms come from the metrics.
+// The cluster and its members. No call here needs a leader or adds an entry to the log: the view must work when the
+// majority is lost. Behind a load balancer, each call may reach another member.
 import { call } from "./api.js";
 import { h, repeat, size } from "./dom.js";
 import { readMetrics, select, traffic } from "./metrics.js";
 import { failure, hex, note, number, section, table, update } from "./parts.js";
 import { plot } from "./plot.js";
-import { readProblems } from "./problems.js";
+import { problemList, reportCells } from "./problems.js";
 
 /** @typedef {import('./metrics.js').Metrics} Metrics */
+/** @typedef {import('./problems.js').Report} Report */
 /** @typedef {{ID: string, name?: string, peerURLs?: string[], clientURLs?: string[], isLearner?: boolean}} Member */
 /**
  * @typedef {{header: {member_id: string, cluster_id: string, revision?: string}, version: string, leader?: string,
@@ -19,6 +20,9 @@ const INTERVAL_MILLIS = 2000;
 
 /** @param {Member[]} members @param {string} id hexadecimal */
 const nameOf = (members, id) => members.find((member) => hex(member.ID) === id)?.name || id;
+
+/** @param {Metrics | undefined} metrics */
+const sourceOf = (metrics) => select(metrics, "etcd_server_id")[0]?.labels.server_id;
 
 /** @param {bigint | number} count */
 const entries = (count) => `${number(count)} ${Number(count) === 1 ? "entry" : "entries"}`;
@@ -53,41 +57,30 @@ function summary(status, members, metrics) {
   ];
 }
 
-/** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics */
-function memberTable(status, members, metrics) {
-  const own = status.header.member_id;
+/** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics @param {Report[] | undefined} reports */
+function memberTable(status, members, metrics, reports) {
+  const own = sourceOf(metrics) ?? hex(status.header.member_id);
   const rows = [...members].sort((a, b) => (a.name ?? "").localeCompare(b.name ?? "")).map((member) => {
     const id = hex(member.ID);
     const connected = select(metrics, "etcd_network_active_peers", { Remote: id })[0]?.value;
     const lag = select(metrics, "quorate_follower_lag_entries", { To: id })[0]?.value;
-    const link = connected ? h("span", { class: "good" }, "connected") : h("span", { class: "bad" }, "not connected");
+    const link = connected ? "connected" : h("span", { class: "bad" }, "not connected");
     const voter = member.ID === status.leader ? h("strong", {}, "leader") : status.leader ? "follower" : "voter";
     return [
       member.name || h("span", { class: "muted" }, "not started"),
       h("code", {}, id),
       member.isLearner ? "learner" : voter,
-      member.ID === own ? "this member" : metrics ? link : "unknown",
+      id === own ? "this member" : metrics ? link : "unknown",
       member.ID === status.leader ? "–" : Number.isFinite(lag) ? entries(lag) : h("span", { class: "muted" }, "unknown"),
-      (member.clientURLs ?? []).join(" "),
-      (member.peerURLs ?? []).join(" "),
+      ...reportCells(reports?.find((report) => report.id === id)),
+      h("div", {}, [member.clientURLs, member.peerURLs].map((urls) => h("div", {}, urls?.join(" ") || "–"))),
     ];
   });
   return [
-    table(["Name", "ID", "Role", "Connection", "Lag", "Client URLs", "Peer URLs"], rows),
-    note(status.leader === own
+    table(["Name", "ID", "Role", "Connection", "Lag", "Problems", "Version", "Size", "Client and peer URLs"], rows),
+    note(hex(status.leader) === own
       ? "Lag is the number of committed entries that a member has not confirmed to the leader."
       : "Only the leader knows the lag of the members: open its console to see it."),
-  ];
-}
-
-/** @param {import('./problems.js').Problem[]} problems */
-function problemList(problems) {
-  const time = (/** @type {string} */ text) => new Date(text).toLocaleString();
-  const current = problems.filter((one) => !one.ended).map((one) =>
-    h("p", { class: "problem", role: "alert" }, h("code", {}, one.code), ` since ${time(one.since)}: ${one.cause}. Remedy: ${one.remedy}.`));
-  return [
-    ...(current.length ? current : [h("p", { class: "good" }, "This member sees no problem.")]),
-    ...problems.filter((one) => one.ended).map((one) => note(`From ${time(one.since)} to ${time(one.ended)}: ${one.cause}.`)),
   ];
 }
 
@@ -108,11 +101,13 @@ export function show(root, signal) {
     const alerts = [];
     /** @param {string} what @returns {(error: unknown) => undefined} */
     const report = (what) => (error) => void alerts.push(failure(what, error));
+    /** @type {Promise<Report[] | undefined>} */
+    const asked = call("/console/members", undefined, signal).then((all) => all.members, report("read the problems of the members"));
     /** @type {[Status, {members: Member[]}] | undefined} */
     const state = await Promise.all([call("/v3/maintenance/status", {}, signal), call("/v3/cluster/member/list", {}, signal)])
       .catch(report("read the status of this member"));
     const metrics = await readMetrics(signal).catch(report("read the metrics of this member"));
-    const problems = await readProblems(signal).catch(report("read the problems of this member"));
+    const reports = await asked;
     if (signal.aborted) return;
 
     // Figures that could not be read are removed: an old leader or "no problem" would mislead.
@@ -122,9 +117,10 @@ export function show(root, signal) {
       : "";
     update(failures, ...alerts);
     update(cards, ...(status ? summary(status, members, metrics) : []));
-    update(list, ...(status ? memberTable(status, members, metrics) : [note("Unknown.")]));
-    update(found, ...(problems ? problemList(problems) : [note("Unknown.")]));
-    const { rates, latencies } = previous && metrics ? traffic(previous, metrics) : { rates: [null, null, null], latencies: [null, null] };
+    update(list, ...(status ? memberTable(status, members, metrics, reports) : [note("Unknown.")]));
+    update(found, ...(reports?.length ? problemList(reports, (id) => nameOf(members, id)) : [note("Unknown.")]));
+    const { rates, latencies } = previous && metrics && sourceOf(previous) === sourceOf(metrics)
+      ? traffic(previous, metrics) : { rates: [null, null, null], latencies: [null, null] };
     addRates(Date.now() / 1000, rates);
     addLatencies(Date.now() / 1000, latencies);
     previous = metrics;

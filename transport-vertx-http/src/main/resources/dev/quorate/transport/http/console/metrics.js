@@ -7,18 +7,13 @@ const REQUESTS = "etcd_server_request_duration_seconds";
 const TIMEOUT_MILLIS = 20_000;
 const READS = ["Range", "ReadonlyTxn"];
 
-/** @param {string} path @param {AbortSignal} signal */
-export async function readPage(path, signal) {
-  const response = await fetch(path, { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]) })
-    .catch((cause) => Promise.reject(new Error("The member does not answer.", { cause })));
-  if (!response.ok) throw new Error(`The member answered with status ${response.status}.`);
-  return response.text();
-}
-
 /** @param {AbortSignal} signal @returns {Promise<Metrics>} */
 export async function readMetrics(signal) {
+  const response = await fetch("../metrics", { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]) })
+    .catch((cause) => Promise.reject(new Error("The member does not answer.", { cause })));
+  if (!response.ok) throw new Error(`The member answered with status ${response.status}.`);
   const samples = new Map();
-  for (const [, name, labels = "", value] of (await readPage("../metrics", signal)).matchAll(/^((?:etcd|quorate)_\w+)(?:\{(.*)\})? (\S+)$/gm)) {
+  for (const [, name, labels = "", value] of (await response.text()).matchAll(/^((?:etcd|quorate)_\w+)(?:\{(.*)\})? (\S+)$/gm)) {
     if (!samples.has(name)) samples.set(name, []);
     const pairs = [...labels.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g)].map((match) => match.slice(1));
     samples.get(name).push({ labels: Object.fromEntries(pairs), value: Number(value) });

@@ -8,6 +8,7 @@ import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.MemberReport;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ public final class FakeServices implements Health {
     String storageVersion = "3.7.0";
     long leader = 0xabcL;
     boolean serializable;
+    CompletableFuture<List<MemberReport>> memberReports = new CompletableFuture<>();
     Set<String> excludedAlarms = Set.of();
 
     /** Returns services that support only health and status. */
@@ -37,6 +39,7 @@ public final class FakeServices implements Health {
                         case "memory" -> MemoryBudget.ofJvm();
                         case "health" -> this;
                         case "problems" -> problems();
+                        case "memberReports" -> memberReports;
                         case "maintenance" -> maintenance;
                         default -> throw new UnsupportedOperationException(method.getName());
                     };

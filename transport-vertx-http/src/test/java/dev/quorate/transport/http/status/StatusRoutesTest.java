@@ -3,8 +3,10 @@ package dev.quorate.transport.http.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.transport.http.PrometheusMetrics;
@@ -63,6 +65,22 @@ class StatusRoutesTest {
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.headers()).isEqualTo(Map.of("Content-Type", "application/json"));
         assertThat(body(page)).isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+    }
+
+    @Test
+    void returnsTheReportsOfAllMembersOnlyToAUser() {
+        router = new Router(List.of(StatusRoutes.ofConsole(member.services())));
+        member.memberReports.complete(List.of(
+                new MemberReport(-1, "1.0", 7, List.of(), ""), new MemberReport(2, "", 0, List.of(), "\"down\"")));
+        assertThat(body(get("/console/members"))).isEqualTo("""
+            {"members":[{"id":"ffffffffffffffff","version":"1.0","size":7,"notChecked":"","problems":[]},\
+            {"id":"2","version":"","size":0,"notChecked":"\\"down\\"","problems":[]}]}
+            """);
+
+        member.memberReports = CompletableFuture.failedFuture(EtcdError.USER_EMPTY.exception());
+        assertThat(get("/console/members")).isEqualTo(Page.error(401, "etcdserver: user name is empty"));
+        member.memberReports = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+        assertThat(get("/console/members").status()).isEqualTo(503);
     }
 
     @Test
