@@ -31,6 +31,14 @@ const program = (name) => join(setting('CONSOLE_DISTRIBUTION'), 'bin', name);
 /** Encodes text or bytes for a request to the gateway. */
 export const base64 = (data) => Buffer.from(data).toString('base64');
 
+/** Runs a line in bash, with the programs of the distribution on the PATH, and returns its output as bytes. */
+export async function shell(line) {
+  const env = { ...environment, PATH: `${program('')}:${environment.PATH}`, QUORATECTL_DIAL_TIMEOUT: '60s', QUORATECTL_COMMAND_TIMEOUT: '60s' };
+  const cwd = await mkdtemp(join(tmpdir(), 'quorate-console-'));
+  const run = promisify(execFile)('bash', ['-c', line], { env, cwd, encoding: 'buffer', timeout: 2 * PATIENCE_MILLIS });
+  return (await run.finally(() => rm(cwd, { recursive: true }))).stdout;
+}
+
 /** Repeats `step` until it returns something truthy, and returns that. An exception counts as "not yet". */
 export async function until(what, step) {
   const end = Date.now() + PATIENCE_MILLIS;

@@ -1,7 +1,7 @@
 // The frame and the view of keys, as a user meets them. One member and one browser serve all steps.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { base64, openConsole, screenshot, startMember, until } from './harness.js';
+import { base64, openConsole, screenshot, shell, startMember, until } from './harness.js';
 
 const PAGE_KEYS = 100;
 const bytes = (text) => Buffer.from(text, 'latin1');
@@ -29,6 +29,12 @@ test('keys', async (t) => {
   async function search(prefix) {
     await page.getByLabel('Prefix').fill(prefix);
     await page.keyboard.press('Enter');
+  }
+
+  /** Runs the command that the page shows after a deletion. */
+  async function undo() {
+    await shell(await page.getByLabel('Undo command').textContent());
+    await button('Close').click();
   }
 
   async function putAll(keys) {
@@ -293,11 +299,43 @@ test('keys', async (t) => {
     assert.ok(await stored('gone/a'));
     await button('Delete 3 keys').click();
     await see('0 keys', '.browser');
+    await member.put('gone/a', 'newer');
+    await screenshot(page, 'keys-undo');
+    await undo();
+    await holds('gone/b/c', 'x');
+    await holds('gone/a', 'newer');
     await open({ key: 'gone0' });
     await button('Delete…').click();
     await button('Delete 1 key').click();
     await see('This key has been deleted');
     assert.equal(await stored('gone0'), undefined);
+    await button('Close').click();
+  });
+
+  await t.test('the command that undoes a deletion works for any key', async () => {
+    const key = bytes('-<b>\'"$(echo x)`echo y`!\\ *\xff\xc3\xa9\n');
+    await putAll([key, 'nul/a\0b']);
+    async function deleteKey(name) {
+      await open({ key: await page.evaluate(async (all) => (await import('./bytes.js')).display(Uint8Array.from(all)), [...name]) });
+      await button('Delete…').click();
+      await button('Delete 1 key').click();
+      await see('Deleted 1 key', 'dialog');
+    }
+    await deleteKey(key);
+    await undo();
+    await holds(key, 'x');
+
+    await deleteKey(bytes('nul/a\0b')); // no argument can hold a zero byte
+    await see('covers more than you deleted', 'dialog');
+    assert.match(await page.getByLabel('Undo command').textContent(), /--only-deleted --prefix -- nul\/a$/);
+    await button('Close').click();
+
+    const samples = [...Array.from({ length: 255 }, (_, i) => [[i + 1], [97, i + 1, 97]]).flat(), []];
+    const words = await page.evaluate(async (all) => {
+      const { shellWord } = await import('./bytes.js');
+      return all.map((one) => shellWord(Uint8Array.from(one)));
+    }, samples);
+    assert.deepEqual([...await shell(`printf '%s\\0' ${words.join(' ')}`)], samples.flatMap((one) => [...one, 0]));
   });
 
   await t.test('offers no deletion of the previous folder while the next one loads', async () => {

@@ -66,6 +66,13 @@ export function display(bytes, lines = false) {
     .replace(/^ | $/g, "\\x20");
 }
 
+/** Returns a word that bash and zsh read as these bytes. It has only printable ASCII. @param {Uint8Array} bytes not zero */
+export function shellWord(bytes) {
+  const text = toBinary(bytes);
+  if (/^[\w/][\w/.:=-]*$/.test(text)) return text;
+  return /^[ -&(-[\]-~]*$/.test(text) ? `'${text}'` : `$'${text.replace(/[^\w/.:-]/g, (char) => escaped(fromBinary(char)))}'`;
+}
+
 /**
  * Returns the bytes of a text in which \xNN stands for a byte.
  * @param {string} text

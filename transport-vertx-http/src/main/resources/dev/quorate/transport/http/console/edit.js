@@ -1,9 +1,13 @@
-// Changes of keys: the editor, and the question before a deletion.
+// Changes of keys: the editor, the question before a deletion, and the way to undo it.
 
-import { display, fromBase64, hex, invisibleIn, isBinary, textOf, toBase64, utf8 } from "./bytes.js";
+import { call, user } from "./api.js";
+import { display, fromBase64, hex, invisibleIn, isBinary, shellWord, textOf, toBase64, utf8 } from "./bytes.js";
 import { button, fill, h, modal, problem } from "./dom.js";
 import { diffView, formatOf, indented } from "./format.js";
-import { planDeletion, swap } from "./store.js";
+import { planDeletion, rangeOf, swap } from "./store.js";
+
+/** Linux limits an argument of a command to 128 KiB. */
+const ARGUMENT_BYTES_MAX = 100_000;
 
 /**
  * Open editors by key, or by "" for a new key. They outlive the view, so that navigation loses no input.
@@ -148,9 +152,32 @@ export function openEditor(id, start, original) {
 }
 
 /**
+ * Shows the command that undoes a deletion. It only restores missing keys, so it keeps later writes. If no command
+ * line can name exactly the deleted range, the command is a preview for a prefix that contains the range.
+ * @param {import("./store.js").Range} range
+ * @param {Uint8Array} name the key, or a prefix of all keys of the range
+ * @param {{deleted: bigint, revision: bigint}} deletion
+ * @param {string} endpoint
+ */
+function showUndo(range, name, { deleted, revision }, endpoint) {
+  const key = name.slice(0, Math.min(ARGUMENT_BYTES_MAX, name.includes(0) ? name.indexOf(0) : name.length));
+  const exact = key.length === name.length && range.key === toBase64(key) && (!range.range_end || range.range_end === rangeOf(key).range_end);
+  const client = `quoratectl --endpoints ${shellWord(utf8(endpoint))}${user() ? ` --user ${shellWord(utf8(user() ?? ""))}` : ""}`;
+  const flags = `--rev ${revision - 1n} --only-deleted${range.range_end || !exact ? " --prefix" : ""}${exact ? " --yes" : ""}`;
+  const dialog = modal("Deleted", h("div", {}, !deleted ? h("p", {}, "Another client had already deleted these keys.") : [
+    h("p", {}, `Deleted ${keysText(deleted)} at revision ${revision}. To undo that, run this command in bash or zsh. Put any TLS flags before “rollback”.`),
+    h("pre", { "aria-label": "Undo command" }, `${client} rollback ${flags} -- ${shellWord(key)}`),
+    !exact && h("p", { class: "warn" }, "This prefix covers more than you deleted, so the command only lists the keys. To restore them, add --yes after --prefix."),
+    h("p", { class: "muted" }, "It works until the next compaction, and lists the keys that it skips because of a lease. To keep the keys for longer, run ",
+      h("span", { class: "mono" }, "quoratectl snapshot save FILE"), " now."),
+  ]), button("Close", () => dialog.close()));
+  dialog.classList.add("wide");
+}
+
+/**
  * Says how many keys a range has, and deletes them if the user agrees. Asks again if keys were added meanwhile.
  * @param {import("./store.js").Range} range
- * @param {string} name
+ * @param {Uint8Array} name the key or the prefix
  * @param {AbortSignal} signal
  */
 export async function askToDelete(range, name, signal) {
@@ -160,6 +187,11 @@ export async function askToDelete(range, name, signal) {
   const dialog = modal("Delete", body, actions);
   signal.addEventListener("abort", () => dialog.close());
   const fail = (/** @type {unknown} */ error) => fill(body, problem(error));
+  // The address of the page may be that of a proxy without gRPC, so the command prefers an advertised URL.
+  /** @type {Promise<string>} */
+  const endpoint = call("/v3/cluster/member/list", {}, signal)
+    .then(({ header, members }) => members.find((/** @type {{ID: string}} */ one) => one.ID === header.member_id).clientURLs[0])
+    .catch(() => location.origin);
 
   /** @param {boolean} again */
   async function ask(again) {
@@ -167,13 +199,17 @@ export async function askToDelete(range, name, signal) {
     const confirm = button(`Delete ${keysText(count)}`, () => {
       confirm.remove();
       cancel.focus();
-      remove().then((removed) => (removed ? dialog.close() : ask(true).catch(fail)), (error) =>
+      remove().then(async (deletion) => {
+        if (!deletion) return ask(true).catch(fail);
+        dialog.close();
+        showUndo(range, name, deletion, await endpoint);
+      }, (error) =>
         fill(body, problem(error), isUncertain(error) && h("p", {}, "The keys may have been deleted.")));
     }, { class: "danger", disabled: !count });
     fill(
       body,
       again && problem("Nothing was deleted, because keys were created here after the count."),
-      h("p", {}, `This removes ${keysText(count)}${range.range_end ? " with the prefix" : ":"} `, h("code", {}, name)),
+      h("p", {}, `This removes ${keysText(count)}${range.range_end ? " with the prefix" : ":"} `, h("code", {}, display(name))),
     );
     actions.append(confirm);
   }

@@ -121,7 +121,7 @@ export function showKey(root, bytes, rights, signal) {
     const choices = FORMATS.map((name) =>
       button(name, () => ((chosen = name), draw()), { "aria-pressed": `${name === format}`, disabled: name === "JSON" && !json }),
     );
-    const remove = button("Delete…", () => askToDelete({ key }, display(bytes), signal));
+    const remove = button("Delete…", () => askToDelete({ key }, bytes, signal));
     const change = button(exists ? "Edit" : "Restore…", () => edit(stored));
     fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), writable && [change, exists && remove]);
     if (!stored) return;

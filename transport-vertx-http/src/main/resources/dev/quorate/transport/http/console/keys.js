@@ -233,7 +233,7 @@ export function show(root, signal, parameters) {
         h("span", { class: "muted", role: "status" }, starts.length ? `Page ${starts.length + 1}` : keysText(count), within && " in your range"),
         paged && button("Previous", turn(starts.slice(0, -1)), { disabled: !starts.length }),
         paged && button("Next", turn([...starts, next ?? ""]), { disabled: !next }),
-        count > 0n && prefix.length > 0 && covers(write, all) && button("Delete all…", () => askToDelete(all, display(prefix), signal), { class: "delete" }),
+        count > 0n && prefix.length > 0 && covers(write, all) && button("Delete all…", () => askToDelete(all, prefix, signal), { class: "delete" }),
       );
       return revision;
     }

@@ -105,13 +105,16 @@ export async function swap(key, value, expected) {
 }
 
 /**
- * Counts the keys of a range. `remove` deletes them, or returns false if a key has been created there since.
+ * Counts the keys of a range. `remove` deletes them, or returns undefined if a key has been created there since.
  * @param {Range} range
  */
 export async function planDeletion(range) {
   const { count = 0, header } = await call("/v3/kv/range", { ...range, count_only: true });
   const compare = [{ ...range, target: "CREATE", result: "LESS", create_revision: `${BigInt(header.revision) + 1n}` }];
-  const remove = async () => Boolean((await transact({ compare, success: [{ request_delete_range: range }] })).succeeded);
+  async function remove() {
+    const { succeeded, header, responses } = await transact({ compare, success: [{ request_delete_range: range }] });
+    return succeeded ? { deleted: BigInt(responses[0].response_delete_range.deleted ?? 0), revision: BigInt(header.revision) } : undefined;
+  }
   return { count: BigInt(count), remove };
 }
 
