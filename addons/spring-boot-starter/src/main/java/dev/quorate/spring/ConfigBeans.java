@@ -23,6 +23,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -65,6 +66,8 @@ final class ConfigBeans {
                 .filter(name -> !factory.getBeanDefinition(name).isLazyInit() && passes(() -> factory.getBean(name)))
                 .toList();
         List<Runnable> undo = new ArrayList<>();
+        Set<String> copied = Set.copyOf(suspects);
+        Set<ConfigurationPropertyName> changed = next.difference(former);
         try {
             show(next, undo);
             for (Trial trial : trials) {
@@ -72,15 +75,19 @@ final class ConfigBeans {
                 attempt(trial);
             }
             for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-                rebinder.getBeanNames().forEach(name -> live(name, retry, () -> rebind(rebinder, name, undo)));
+                rebinder.getBeanNames().forEach(name -> live(name, retry, () -> rebind(rebinder, name, changed, undo)));
             }
             if (!scoped.isEmpty()) {
-                discardScoped();
-                undo.add(this::discardScoped);
+                context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::destroy);
+                undo.add(this::refreshScope); // with its event, on which Eureka, for one, registers again
                 scoped.forEach(name -> live(name, retry, () -> factory.getBean(name)));
             }
         } catch (RuntimeException e) {
             show(former, new ArrayList<>());
+            for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
+                copied.forEach(
+                        name -> undo.add(() -> rebinder.rebind(name))); // a copy may have taken its place in a registry
+            }
             undo.forEach(step -> guarded(
                     "A bean fails with the former configuration too. If it cannot be initialized"
                             + " twice, add it to spring.cloud.refresh.never-refreshable",
@@ -102,9 +109,7 @@ final class ConfigBeans {
                 LISTENER,
                 () -> context.getBeanProvider(LoggingRebinder.class).forEach(to -> to.onApplicationEvent(event)));
         guarded(LISTENER, () -> context.publishEvent(event));
-        guarded(
-                "The refresh scope could not be refreshed",
-                () -> context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll));
+        refreshScope();
     }
 
     /** Lets libraries wrap new sources. That event rebinds no bean, as it is not the context's, but sets log levels. */
@@ -123,7 +128,10 @@ final class ConfigBeans {
         }
     }
 
-    /** Returns the trials that pass now. One that fails before the change says nothing about the change. */
+    /**
+     * Returns the trials that pass now. One that fails before the change says nothing about the change. A new instance
+     * is only bound: its initialization would lack the injected values, and could act outside the instance.
+     */
     private List<Trial> trials(boolean retry) {
         List<Trial> trials = new ArrayList<>();
         Map<String, Object> instances = new HashMap<>();
@@ -138,17 +146,6 @@ final class ConfigBeans {
                     continue; // a new instance may open a resource
                 }
                 trials.add(new Trial(name, () -> instances.put(name, bound(BeanUtils.instantiateClass(type), name))));
-                if (rebinder.getBeanNames().contains(name)
-                        && factory.containsBeanDefinition(name)
-                        && factory.getBeanDefinition(name).getFactoryMethodName() == null) {
-                    // Nothing is injected, so that the initialization cannot pass the values on to other beans.
-                    trials.add(new Trial(name, () -> {
-                        Object instance = BeanUtils.instantiateClass(type);
-                        var scratch = scratchFactory();
-                        scratch.initializeBean(instance, name);
-                        scratch.destroyBean(instance);
-                    }));
-                }
             }
         }
         trials.removeIf(trial -> !passes(trial.step));
@@ -193,7 +190,11 @@ final class ConfigBeans {
         copies.destroySingletons();
     }
 
-    private void rebind(ConfigurationPropertiesRebinder rebinder, String name, List<Runnable> undo) {
+    private void rebind(
+            ConfigurationPropertiesRebinder rebinder,
+            String name,
+            Set<ConfigurationPropertyName> changed,
+            List<Runnable> undo) {
         if (!factory.containsBean(name) || !factory.isSingleton(name)) {
             return;
         }
@@ -203,7 +204,7 @@ final class ConfigBeans {
         if (isExempt(name, target.getClass(), rebinder)) {
             return;
         }
-        ConfigSnapshot snapshot = new ConfigSnapshot();
+        ConfigSnapshot snapshot = new ConfigSnapshot(changed);
         if (properties != null) {
             String prefix = properties.getAnnotation().prefix();
             var unused = passes(
@@ -223,8 +224,10 @@ final class ConfigBeans {
         return never.contains(name) || never.contains(type.getName());
     }
 
-    private void discardScoped() {
-        context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::destroy);
+    private void refreshScope() {
+        guarded(
+                "The refresh scope could not be refreshed",
+                () -> context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll));
     }
 
     private void live(String name, boolean retry, Runnable step) {

@@ -9,11 +9,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginLookup;
@@ -39,7 +41,19 @@ final class ConfigEnvironment {
     volatile State current = new State(ConfigSources.NONE, List.of(), Map.of());
 
     /** Stored properties with the results of the post-processors. Showing them again runs no post-processor. */
-    record State(ConfigSources sources, List<PropertySource<?>> processed, Map<String, Map<String, Object>> results) {}
+    record State(ConfigSources sources, List<PropertySource<?>> processed, Map<String, Map<String, Object>> results) {
+        /** Returns the stored and derived properties that are new or have another value. */
+        Set<ConfigurationPropertyName> difference(State former) {
+            Set<ConfigurationPropertyName> names = new HashSet<>();
+            results.forEach((source, values) -> values.forEach((name, value) -> {
+                if (!Objects.equals(
+                        value, former.results.getOrDefault(source, Map.of()).get(name))) {
+                    names.add(ConfigurationPropertyName.adapt(name, '.'));
+                }
+            }));
+            return names;
+        }
+    }
 
     /** Called before the post-processors run, at startup and in each refresh by Spring Cloud. */
     synchronized void filesLoaded(ConfigurableEnvironment environment) {

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -21,6 +22,11 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ConfigSnapshot implements BindHandler {
     private final List<Runnable> saved = new ArrayList<>();
+    private final Set<ConfigurationPropertyName> changed;
+
+    ConfigSnapshot(Set<ConfigurationPropertyName> changed) {
+        this.changed = changed;
+    }
 
     @Override
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
@@ -37,7 +43,9 @@ final class ConfigSnapshot implements BindHandler {
         } else if (value instanceof Collection<?> collection) {
             saveElements(collection);
         } else if (value != null && nested && !value.getClass().isArray()) {
-            saveFields(value);
+            if (changed.stream().anyMatch(name::isAncestorOf)) { // fields also hold state, such as a pool's counters
+                saveFields(value);
+            }
             return target;
         }
         return null;

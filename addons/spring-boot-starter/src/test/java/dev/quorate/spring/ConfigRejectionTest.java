@@ -49,6 +49,7 @@ class ConfigRejectionTest {
     private static final String RECOVERED = "matches the store again";
     private static final AtomicInteger FAILURES = new AtomicInteger();
     private static volatile String down = "";
+    private static volatile Object latestPool = "";
 
     private final BlockingQueue<Set<String>> events = new LinkedBlockingQueue<>();
     private final List<ApplicationEvent> cloudEvents = new CopyOnWriteArrayList<>();
@@ -93,6 +94,28 @@ class ConfigRejectionTest {
             }
             if (min == 7) {
                 call("database");
+            }
+            latestPool = this;
+        }
+    }
+
+    /** Checks a property against an injected value, and counts its uses. */
+    @ConfigurationProperties("quota")
+    static final class Quota implements InitializingBean {
+        @Value("10")
+        private int max;
+
+        private volatile int size;
+        private volatile int uses;
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+
+        @Override
+        public void afterPropertiesSet() {
+            if (size > max) {
+                throw new IllegalStateException("size is above max");
             }
         }
     }
@@ -148,12 +171,13 @@ class ConfigRejectionTest {
         RefreshAutoConfiguration.class,
         ConfigurationPropertiesRebinderAutoConfiguration.class
     })
-    @EnableConfigurationProperties({Pool.class, Routes.class})
+    @EnableConfigurationProperties({Pool.class, Routes.class, Quota.class})
     static final class Application {
         @Bean
         @RefreshScope
-        IntSupplier client(Pool pool, @Value("${client.port:1}") int port) {
+        IntSupplier client(Pool pool, Quota quota, @Value("${client.port:1}") int port) {
             if (port == 0) {
+                quota.uses = 1; // as a request could during the change
                 throw new IllegalStateException("no port");
             }
             if (pool.min == 7) {
@@ -230,15 +254,51 @@ class ConfigRejectionTest {
             store.put("shop/a.properties", valid + "logging.level.shop=trace\n" + wrong);
             Conditions.await(() -> !events.isEmpty() || count(output, REJECTED) > rejections);
             assertThat(events).as(wrong).isEmpty();
-            assertThat(cloudEvents).as(wrong).isEmpty();
+            assertThat(cloudEvents).as(wrong).noneMatch(EnvironmentChangeEvent.class::isInstance);
             Conditions.await(() -> state().equals(before)); // a retry shows the values in the environment
         }
-        assertThat(pool.taken).doesNotContain(50);
         assertThat(output.getAll()).contains("min is above max").doesNotContain("secret");
 
         store.put("shop/a.properties", valid);
         events.take();
         assertThat(state()).isEqualTo("[2, {home=b, new=c}, [b, c], 2, fast, 2, 2, false]");
+    }
+
+    @Test
+    void acceptsAValueThatIsCheckedAgainstAnInjectedOne(CapturedOutput output) throws Exception {
+        store.put("shop/quota.size", "5");
+        Conditions.await(() -> !events.isEmpty() || count(output, REJECTED) > 0);
+        assertThat(context.getBean(Quota.class).size).isEqualTo(5);
+    }
+
+    @Test
+    void leavesNoTrialInstanceInUse(CapturedOutput output) throws Exception {
+        store.put("shop/quota.size", "many");
+        Conditions.await(() -> count(output, REJECTED) == 1);
+        assertThat(latestPool).isSameAs(pool);
+
+        store.delete("shop/quota.size");
+        Conditions.await(() -> count(output, RECOVERED) == 1);
+        store.put("shop/pool.min", "50");
+        Conditions.await(() -> count(output, REJECTED) == 2);
+        store.put("shop/pool.min", "many"); // fails in a trial, and is not retried
+        Conditions.await(() -> count(output, "does not fit") == 2);
+        assertThat(latestPool).isSameAs(pool);
+    }
+
+    @Test
+    void keepsTheStateOfABeanThatTheChangeDoesNotConcern(CapturedOutput output) throws Exception {
+        store.put("shop/client.port", "0");
+        Conditions.await(() -> count(output, REJECTED) == 1);
+        assertThat(context.getBean(Quota.class).uses).isOne();
+    }
+
+    /** Eureka registers again on this event, and scheduled beans use it to be recreated. */
+    @Test
+    void announcesThatARejectionHasEmptiedTheRefreshScope(CapturedOutput output) throws Exception {
+        store.put("shop/client.port", "0");
+        Conditions.await(() -> count(output, REJECTED) == 1);
+        assertThat(cloudEvents).singleElement().isInstanceOf(RefreshScopeRefreshedEvent.class);
     }
 
     @Test
