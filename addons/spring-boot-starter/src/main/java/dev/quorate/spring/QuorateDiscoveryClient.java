@@ -88,7 +88,9 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
         Map<String, List<ServiceInstance>> next = source.snapshot().entries().stream()
                 .flatMap(entry -> parse(entry.key(), entry.text()).stream())
                 .collect(Collectors.groupingBy(
-                        ServiceInstance::getServiceId, TreeMap::new, Collectors.toUnmodifiableList()));
+                        ServiceInstance::getServiceId,
+                        () -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER),
+                        Collectors.toUnmodifiableList()));
         services = next;
         return next;
     }

@@ -200,6 +200,14 @@ class ServiceDiscoveryTest {
     }
 
     @Test
+    void ignoresTheCaseOfAServiceNameAsOfAnyHostName() {
+        store.put("services/Stock/a", "10.0.0.1:80");
+        store.put("services/stock/b", "10.0.0.2:80");
+        enabled.run(context -> assertThat(context.getBean(DiscoveryClient.class).getInstances("STOCK"))
+                .hasSize(2));
+    }
+
+    @Test
     void answersWithoutTheStore() {
         store.put("services/stock/a", "10.0.0.1:80");
         enabled.run(context -> {
