@@ -13,6 +13,8 @@ jobs:
       image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
       options: --privileged # the fault tests create network namespaces and mounts
     timeout-minutes: 90
+    env:
+      ETCD_PEERS: /opt/etcd-peers
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -20,4 +22,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # for Java 25, SeaweedFS and age
       - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /opt/etcd-peers
+            /root/.m2/repository
+            /go/pkg/mod
+          key: ci-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
+          restore-keys: ci-
       - run: .ci/run
