@@ -13,16 +13,27 @@ import org.apiguardian.api.API;
  * @param used the part of the store that is in use, as a share of the quota
  * @param memory the share of the key index memory that is in use
  * @param live the share of the rows' bytes that current keys take
+ * @param deleted the share of the rows' bytes that the last values of deleted keys take
  * @param revision the current revision
  * @param revisions the number of revisions that are not compacted
  */
 @API(status = API.Status.INTERNAL)
+// More than seven components: independent measurements
 public record StoreSpace(
-        double size, double used, double memory, double live, long revision, long revisions, long keys) {
+        double size,
+        double used,
+        double memory,
+        double live,
+        double deleted,
+        long revision,
+        long revisions,
+        long keys) {
     /** Share of a limit from which the history counts. */
     public static final double HISTORY_SHARE = 0.5;
 
-    static final String DEFRAG = "quoratectl defrag --cluster --command-timeout=10m";
+    /** Command that defragments all members. */
+    public static final String DEFRAG = "quoratectl defrag --cluster --command-timeout=10m";
+
     private static final double QUOTA_SHARE = 0.8;
     private static final double MEMORY_SHARE = 0.7;
 
@@ -49,12 +60,21 @@ public record StoreSpace(
         return found;
     }
 
+    /** Returns the commands that save the history to a file, and only then discard it up to a revision. */
+    public static String compaction(long revision) {
+        return "quoratectl snapshot save history-" + revision + ".db --latest --no-clobber && quoratectl compact "
+                + revision + " --physical --command-timeout=10m && " + DEFRAG;
+    }
+
     private Problem history(String symptom) {
+        boolean removed = keys == 0 || deleted > (1 - live) / 2;
         return ProblemCode.HISTORY_LARGE
-                .of(symptom + ", mostly with history: " + revisions + " revisions for " + keys + " keys")
-                .withRemedy(
-                        ProblemCode.HISTORY_LARGE.remedy() + ". To discard all history now, run `quoratectl compact "
-                                + revision + " --physical --command-timeout=10m && " + DEFRAG + "`");
+                .of(symptom + ", mostly with history: " + revisions + " revisions for " + keys + " keys"
+                        + (removed ? ", and most of that history is recently deleted keys" : ""))
+                .withRemedy((removed ? "if they were deleted" : "if keys were deleted or overwritten")
+                        + " by mistake, first restore them with \"quoratectl rollback\" (docs/operators/undo.md). Otherwise "
+                        + ProblemCode.HISTORY_LARGE.remedy() + ". To move all history to a file now, run `"
+                        + compaction(revision) + "`");
     }
 
     private static String percent(double share) {

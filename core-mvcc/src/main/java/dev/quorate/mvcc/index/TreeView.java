@@ -67,8 +67,19 @@ final class TreeView implements VersionIndex.View {
                 visitor.visit(key.sharedArray(), key.sharedOffset(), key.length(), version);
             }
         } else if (!range.isEmpty()) {
-            new Scan(atMain, visitor).scanSubtree(root, from(range), to(range));
+            new Scan(atMain, false, visitor).scanSubtree(root, from(range), to(range));
         }
+    }
+
+    @Override
+    public void scanDeleted(long afterMain, VersionIndex.Visitor visitor) {
+        new Scan(afterMain, true, visitor).scanSubtree(root, null, null);
+    }
+
+    /** Reads the version before a key's deletion; returns false unless the key was deleted after a revision. */
+    private boolean readDeleted(byte[] page, int i, long afterMain, VersionIndex.Version into) {
+        KeyPage.readVersion(page, i, into);
+        return !into.isLive() && into.main() > afterMain && history.find(into.previous(), into.main() - 1, into);
     }
 
     /** Returns the first key of a range, or null if the range has no lower bound. */
@@ -148,14 +159,16 @@ final class TreeView implements VersionIndex.View {
         }
     }
 
-    /** Passes the live keys of a range to a visitor. */
+    /** Passes the live keys of a range to a visitor, or the keys that were deleted after the revision. */
     private final class Scan {
         private final long atMain;
+        private final boolean deleted;
         private final VersionIndex.Visitor visitor;
         private final VersionIndex.Version version = new VersionIndex.Version();
         private byte[] key = new byte[128];
 
-        Scan(long atMain, VersionIndex.Visitor visitor) {
+        Scan(long atMain, boolean deleted, VersionIndex.Visitor visitor) {
+            this.deleted = deleted;
             this.atMain = atMain;
             this.visitor = visitor;
         }
@@ -179,7 +192,7 @@ final class TreeView implements VersionIndex.View {
         private boolean scanPage(byte[] page, int first, int end) {
             boolean hasPrefix = false;
             for (int i = first; i < end; i++) {
-                if (read(page, i, atMain, version)) {
+                if (deleted ? readDeleted(page, i, atMain, version) : read(page, i, atMain, version)) {
                     int length = KeyPage.keyLength(page, i);
                     if (length > key.length) {
                         key = new byte[Math.max(length, 2 * key.length)];

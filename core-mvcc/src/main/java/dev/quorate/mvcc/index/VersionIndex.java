@@ -84,6 +84,9 @@ public interface VersionIndex {
          * @param visitor called for each key
          */
         void scan(KeyRange range, long atMain, Visitor visitor);
+
+        /** Visits the last version of each key that was deleted after a main revision, and does not exist now. */
+        void scanDeleted(long afterMain, Visitor visitor);
     }
 
     /** Called for each key of a scan. */

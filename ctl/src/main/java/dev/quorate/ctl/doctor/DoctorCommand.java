@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.doctor;
 
-import dev.quorate.api.text.ShellText;
 import dev.quorate.ctl.doctor.Findings.Finding;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -10,6 +9,7 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.print.Display;
 import dev.quorate.ctl.print.Json;
+import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Quoted;
 import java.io.IOException;
@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
 /** {@code doctor}: the problems of a cluster, each with its remedy. */
@@ -49,7 +47,7 @@ public final class DoctorCommand {
             throw new ExitException(ExitException.BAD_FEATURE, "doctor has only the output formats simple and json");
         }
         Findings findings = new Examination(session, console).run();
-        String command = "quoratectl" + connectionFlags(arguments) + " ";
+        UnaryOperator<String> command = remedy -> GlobalFlags.inCommands(remedy, arguments, console);
         if (json) {
             Json out = new Json(console.out()).open("{");
             json(out.name("problems"), "problem", findings.problems, command);
@@ -69,38 +67,13 @@ public final class DoctorCommand {
         }
     }
 
-    /**
-     * Returns the flags that make a command in a remedy reach the same cluster. Passwords are left out. Settings from
-     * environment variables are left out too, since that command reads them itself.
-     */
-    private static String connectionFlags(Arguments arguments) {
-        return Stream.of(
-                        "endpoints",
-                        "discovery-srv",
-                        "discovery-srv-name",
-                        "cacert",
-                        "cert",
-                        "key",
-                        "insecure-transport",
-                        "insecure-skip-tls-verify",
-                        "user")
-                .filter(arguments::isSet)
-                .map(flag -> " "
-                        + ShellText.quote("--" + flag + "="
-                                + (flag.equals("user") ? arguments.text(flag).split(":", 2)[0] : arguments.text(flag))))
-                .collect(Collectors.joining());
-    }
-
-    private static String remedy(Finding finding, String command) {
-        return finding.remedy().replaceAll("(?<=`|&& |; )quoratectl ", Matcher.quoteReplacement(command));
-    }
-
-    private static void json(Json out, String field, Map<Finding, Set<String>> findings, String command) {
+    private static void json(
+            Json out, String field, Map<Finding, Set<String>> findings, UnaryOperator<String> command) {
         out.open("[");
         findings.forEach((finding, members) -> {
             out.open("{").text("check", finding.check().text()).texts("members", List.copyOf(members));
             out.text(field, finding.text())
-                    .text("remedy", remedy(finding, command))
+                    .text("remedy", command.apply(finding.remedy()))
                     .close("}");
         });
         out.close("]");
@@ -110,9 +83,11 @@ public final class DoctorCommand {
      * Prints one line for each finding. Control characters are escaped, so that text from a member cannot break the
      * line or send commands to the terminal.
      */
-    private static void lines(Output out, String kind, Map<Finding, Set<String>> findings, String command) {
+    private static void lines(
+            Output out, String kind, Map<Finding, Set<String>> findings, UnaryOperator<String> command) {
         findings.forEach((finding, members) -> {
-            String text = finding.text() + (finding.remedy().isEmpty() ? "" : ". Remedy: " + remedy(finding, command));
+            String text =
+                    finding.text() + (finding.remedy().isEmpty() ? "" : ". Remedy: " + command.apply(finding.remedy()));
             String line =
                     Quoted.of(kind + " [" + finding.check().text() + "] " + String.join(", ", members) + ": " + text);
             out.println(line.substring(1, line.length() - 1).replace("\\\"", "\""));

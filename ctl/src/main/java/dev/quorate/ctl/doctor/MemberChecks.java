@@ -90,6 +90,7 @@ final class MemberChecks {
                 metrics.value("quorate_memory_used_bytes", "keys")
                         / metrics.value("quorate_memory_limit_bytes", "keys"),
                 Double.NaN,
+                Double.NaN,
                 (long) revision,
                 (long) (revision - Math.max(1, metrics.value("etcd_debugging_mvcc_compact_revision"))),
                 (long) metrics.value("etcd_debugging_mvcc_keys_total"));

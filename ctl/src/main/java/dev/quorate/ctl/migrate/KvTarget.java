@@ -182,7 +182,7 @@ final class KvTarget implements LiveTarget {
 
     private String remedy() {
         return "If no client uses the keys with the prefix " + prefix.toUtf8()
-                + " in the new cluster, delete them and copy again";
+                + " in the new cluster, export them, delete them and copy again";
     }
 
     /** Reads the keys with the prefix and their values. A read of only keys would not show their leases. */

@@ -42,7 +42,7 @@ record SavedJob(String cluster, TtlMode ttl, long index, long checksum) {
 
     private static IllegalArgumentException malformed(KeyValue stored) {
         return new IllegalArgumentException("the key " + stored.key().toUtf8()
-                + " of the new cluster does not hold the progress of a live copy: delete it first");
+                + " of the new cluster does not hold the progress of a live copy: export it and delete it first");
     }
 
     Bytes encode() {

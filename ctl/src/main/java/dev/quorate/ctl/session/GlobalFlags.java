@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.text.ShellText;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import org.apiguardian.api.API;
 
 /** Flags that all commands accept, also as environment variables such as {@code ETCDCTL_ENDPOINTS}. */
@@ -22,6 +24,19 @@ public final class GlobalFlags {
 
     private static final List<String> FREE_TEXTS =
             List.of("cert", "key", "cacert", "user", "password", "discovery-srv-name");
+
+    private static final List<String> CONNECTION = List.of(
+            "endpoints",
+            "discovery-srv",
+            "discovery-srv-name",
+            "insecure-discovery",
+            "cacert",
+            "cert",
+            "key",
+            "insecure-transport",
+            "insecure-skip-tls-verify",
+            "user",
+            "max-request-bytes");
 
     private GlobalFlags() {}
 
@@ -58,6 +73,23 @@ public final class GlobalFlags {
                     .letter('d'),
             Flag.string("discovery-srv-name", "", "suffix of the service name in the SRV records")
         };
+    }
+
+    /**
+     * Adds the flags that reach the same cluster to each {@code quoratectl} command in a text. Passwords and tokens are
+     * left out. So are settings from environment variables, which the command reads itself, and rejects as flags.
+     */
+    public static String inCommands(String text, Arguments arguments, Console console) {
+        StringBuilder command = new StringBuilder("quoratectl ");
+        for (String flag : CONNECTION) {
+            if (arguments.isSet(flag)) {
+                String value = flag.equals("user") ? arguments.text(flag).split(":", 2)[0] : arguments.text(flag);
+                command.append(ShellText.quote("--" + flag + "=" + value)).append(' ');
+            }
+        }
+        boolean timed = console.environment().containsKey(PREFIX + "COMMAND_TIMEOUT");
+        return (timed ? text.replaceAll(" --command-timeout=\\w+", "") : text)
+                .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(command.toString()));
     }
 
     /** Returns the arguments with the values of environment variables. */

@@ -154,7 +154,7 @@ final class LogView {
         if (index > lastIndex()) {
             throw new IllegalStateException("entry " + index + " is committed, but the log ends at " + lastIndex()
                     + ": the data directory of this member was emptied, cut short or set back."
-                    + " Remove the member from the cluster, and add it again with an empty data directory");
+                    + " Move that directory aside. Then remove the member from the cluster, and add it again");
         }
         committed = index;
     }

@@ -76,7 +76,9 @@ final class MemberMetrics {
     }
 
     private void logAlarm(AlarmMember alarm) {
-        String remedy = alarm.alarm() == AlarmType.NOSPACE ? "compact and defragment" : "replace the member";
+        String remedy = alarm.alarm() == AlarmType.NOSPACE
+                ? "save a snapshot, compact and defragment"
+                : "keep the data directory, replace the member";
         boolean endsByItself = alarm.alarm() == AlarmType.NOSPACE
                 && settings.config().cluster().autopilot().enabled();
         LOG.atWarn()
@@ -85,7 +87,7 @@ final class MemberMetrics {
                 .addKeyValue(
                         "remedy",
                         endsByItself
-                                ? "delete keys, unless the autopilot frees enough"
+                                ? "save a snapshot and delete keys, unless the autopilot frees enough"
                                 : remedy + ", then disarm the alarm")
                 .log("alarm raised");
     }

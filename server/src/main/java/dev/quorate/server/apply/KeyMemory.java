@@ -40,7 +40,7 @@ public final class KeyMemory {
     private static final Logger LOG = Logs.of(KeyMemory.class);
 
     private static final String CAUSE = "keys and leases fill their share of the memory";
-    private static final String REMEDY = "delete and compact keys, or raise the heap size";
+    private static final String REMEDY = "raise the heap size, or save a snapshot, then delete and compact keys";
     private static final String FULL = CAUSE + "; " + REMEDY;
 
     /** Memory of a key in the index, beside the key itself. */

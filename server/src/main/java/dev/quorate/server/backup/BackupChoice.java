@@ -37,12 +37,13 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
             if (other.kind() == Kind.MISSING
                     ? best.kind() != Kind.NAMED
                     : isLater(other, best) || !superseded.contains(other)) {
-                return blocked(other.path() + " is missing, newer than " + best.path() + ", or of another cluster"
-                        + " (name the latest file in --initial-snapshot. If the seeds still wait, move the other"
-                        + " backups away, which deletes nothing"
-                        + (other.origin() == null
-                                ? ")"
-                                : "; or give all instances a new --initial-cluster-token and empty data dirs)"));
+                return blocked(
+                        other.path() + " is missing, newer than " + best.path() + ", or of another cluster"
+                                + " (name the latest file in --initial-snapshot. If the seeds still wait, move the other"
+                                + " backups away, which deletes nothing"
+                                + (other.origin() == null
+                                        ? ")"
+                                        : "; or move the data dirs aside, and give all instances a new --initial-cluster-token)"));
             }
         }
         if (best.kind() != Kind.NAMED && hasOtherToken(best, seeds)) {

@@ -320,7 +320,7 @@ record StoredMember(
             if (!log.endsWithOwnRecord() || snapshotIndex(separate) < snapshotIndex(inner)) {
                 throw new BootException("both " + inner + " and --wal-dir " + separate + " hold a log. After"
                         + " \"quoratectl migrate\", the first one is current: start without --wal-dir, or move its files"
-                        + " to an empty --wal-dir. Otherwise remove the log that is outdated");
+                        + " to an empty --wal-dir. Otherwise move the outdated log aside");
             }
         }
 

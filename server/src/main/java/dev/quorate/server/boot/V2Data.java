@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class V2Data {
     /** End of each refusal. */
-    static final String HOW_TO_DISCARD = "To discard them, start with --v2-deprecation=write-only-drop-data"
-            + " (in a program: discardV2Data() of EmbeddedMember.Builder)";
+    static final String HOW_TO_DISCARD =
+            "To discard them, copy the data directory, and start with --v2-deprecation=write-only-drop-data"
+                    + " (in a program: discardV2Data() of EmbeddedMember.Builder)";
 
     private static final Logger LOG = Logs.of(V2Data.class);
     private static final int CHUNK_BYTES = 64 << 10;

@@ -130,9 +130,9 @@ public final class ImportedStore implements AutoCloseable {
     private static Bytes keyOf(String kind, String name) {
         Bytes key = Bytes.utf8(name);
         if (key.length() > Buckets.KEY_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "the name of the " + kind + " \"" + name.substring(0, 20) + "...\" has " + key.length()
-                            + " bytes, the limit is " + Buckets.KEY_BYTES_MAX + ": delete the " + kind + " first");
+            throw new IllegalArgumentException("the name of the " + kind + " \"" + name.substring(0, 20) + "...\" has "
+                    + key.length() + " bytes, the limit is " + Buckets.KEY_BYTES_MAX
+                    + ": save a snapshot, and delete the " + kind + " first");
         }
         return key;
     }

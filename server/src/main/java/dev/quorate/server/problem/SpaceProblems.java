@@ -32,6 +32,7 @@ final class SpaceProblems {
     private final long reserve;
     private final AtomicBoolean estimating = new AtomicBoolean();
     private volatile double liveShare = Double.NaN;
+    private volatile double deletedShare = Double.NaN;
     private volatile List<Long> estimated = List.of(); // revision and size of the store at that time
     private volatile long nextEstimateNanos;
     private List<Problem> last = List.of();
@@ -71,6 +72,7 @@ final class SpaceProblems {
                         used / quota,
                         (double) keys.usedBytes() / keys.limitBytes(),
                         state.keyMemory().hasSupersededVersions() ? liveShare : 1,
+                        size > StoreSpace.HISTORY_SHARE * quota ? deletedShare : Double.NaN,
                         revision,
                         revision - Math.max(1, store.compactRevision()),
                         store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)))
@@ -103,8 +105,9 @@ final class SpaceProblems {
     private void estimate(List<Long> now) {
         long start = environment.clock().monotonicNanos();
         try {
-            liveShare =
-                    (double) state.store().estimateLiveBytes() / state.engine().uncompressedSize();
+            double rowBytes = (double) state.engine().uncompressedSize();
+            deletedShare = state.store().estimateDeletedBytes() / rowBytes;
+            liveShare = state.store().estimateLiveBytes() / rowBytes;
             estimated = now;
         } catch (StoreReplacedException e) {
             liveShare = Double.NaN;

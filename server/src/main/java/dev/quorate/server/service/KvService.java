@@ -419,8 +419,9 @@ public final class KvService implements Kv {
                     ? null
                     : alarms.activate(AlarmType.NOSPACE)
                             .handle((raised, failure) -> null)
-                            .thenCompose(unused -> refuse(
-                                    "the store has reached its quota; delete keys, or raise quota-backend-bytes"));
+                            .thenCompose(
+                                    unused -> refuse(
+                                            "the store has reached its quota; raise quota-backend-bytes, or save a snapshot and delete keys"));
         }
 
         private static <T> CompletableFuture<T> refuse(String reason) {

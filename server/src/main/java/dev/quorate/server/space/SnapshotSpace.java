@@ -66,7 +66,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
                 + snapshotBytes + (copyBytes == 0 ? " bytes and a margin" : " bytes and their copy in the store")
                 + " need "
                 + needed + " bytes, and " + free
-                + " are free; enlarge the volume or delete other files on it, then restart this member" + kept());
+                + " are free; enlarge the volume or move other files off it, then restart this member" + kept());
         if (volume.reserveBytes() > 0 && !temporary) {
             faults.fail(rejection); // otherwise the leader would send its whole store again and again
         }

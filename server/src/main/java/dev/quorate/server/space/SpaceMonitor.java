@@ -2,6 +2,7 @@
 package dev.quorate.server.space;
 
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.Member;
@@ -78,13 +79,15 @@ final class SpaceMonitor {
         if (step > 0 && !diskFull && unmeasuredBytes.addAndGet(costBytes) + pendingBytes >= step) {
             long left = measureDisk() - COPIES_OF_A_WRITE * (pendingBytes + costBytes);
             if (pendingBytes > 0 && left < volume.reserveBytes() / 4 && isVoter()) {
-                return "the disk is nearly full, and pending writes need the rest; retry, delete keys, or enlarge the volume";
+                return "the disk is nearly full, and pending writes need the rest; retry, or enlarge the volume";
             }
         }
         if (diskFull && isVoter()) {
-            return "the disk is nearly full; delete keys or other files, or enlarge the volume";
+            return "the disk is nearly full; " + ProblemCode.DISK_REPLACEMENT.remedy();
         }
-        return hasAlarm() ? "the store or the disk of a member is full; delete keys, or give it more space" : null;
+        return hasAlarm()
+                ? "the store or the disk of a member is full; give it more space, or save a snapshot and delete keys"
+                : null;
     }
 
     private long measureDisk() {

@@ -76,8 +76,8 @@ record SpaceUsage(
 
     String remedy() {
         return isFilledByOtherFiles()
-                ? "delete other files on its volume, or enlarge the volume"
-                : "delete keys, or raise its quota-backend-bytes or the size of its volume";
+                ? "move other files off its volume, or enlarge the volume"
+                : "raise its quota-backend-bytes or the size of its volume, or save a snapshot and delete keys";
     }
 
     private boolean fitsQuota(long bytes) {

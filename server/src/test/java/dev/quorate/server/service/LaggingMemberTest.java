@@ -114,7 +114,7 @@ class LaggingMemberTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         EtcdException.class,
-                        refusal -> assertThat(refusal.reason()).contains("(400 keys, 1 leases); delete and compact"));
+                        refusal -> assertThat(refusal.reason()).contains("(400 keys, 1 leases); raise the heap size"));
     }
 
     private void timeOut() {

@@ -12,6 +12,7 @@ import dev.quorate.tests.harness.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ record Doctor(String endpoints, List<String> flags) {
     }
 
     /** Runs the commands in the remedy of the only problem, as a shell would, and returns their last output. */
-    String follow(String problem) {
+    String follow(String problem, Path files) {
         String line = finds(problem)
                 .lines()
                 .filter(one -> one.startsWith("problem "))
@@ -80,8 +81,9 @@ record Doctor(String endpoints, List<String> flags) {
         assertThat(line).containsPattern("`quoratectl --endpoints=" + endpoints + " .*`");
         String out = "";
         for (String command : line.split("`", -1)[1].split(" && |; ", -1)) {
-            List<String> words =
-                    List.of(command.substring("quoratectl ".length()).split(" "));
+            List<String> words = List.of(command.substring("quoratectl ".length())
+                    .replace("history-", files + "/history-")
+                    .split(" "));
             Program result = Conditions.retry(
                     command, () -> run(words), one -> !one.err().contains("unhealthy cluster"));
             assertThat(result.exitCode()).as("%s: %s", command, result).isZero();

@@ -112,7 +112,8 @@ class RemediesTest extends EmbeddedNodes {
         Doctor doctor = threeMembers(QUOTA, "storage=" + engine, "auto-compaction-retention=0");
         IntStream.range(0, 100).forEach(i -> write(1, "route" + i, 5000)); // so there are few revisions per key
         fill(i -> "status");
-        doctor.follow("[alarms] .*: the alarm NOSPACE refuses writes, since .*mostly with history");
+        assertThat(doctor.finds("[alarms] .*mostly with history")).doesNotContain("deleted keys");
+        doctor.follow("[alarms] .*: the alarm NOSPACE refuses writes, since .*mostly with history", work);
         assertHealthy(doctor);
     }
 
@@ -121,7 +122,7 @@ class RemediesTest extends EmbeddedNodes {
         Doctor doctor = threeMembers(QUOTA, "storage=bbolt", "auto-compaction-retention=0");
         write(1, "before", 6);
         fill(i -> "junk/" + i);
-        assertThat(doctor.follow("[alarms] .*NOSPACE refuses writes, since .*mostly with current keys"))
+        assertThat(doctor.follow("[alarms] .*NOSPACE refuses writes, since .*mostly with current keys", work))
                 .contains("junk/");
 
         node(1).member()
@@ -131,8 +132,28 @@ class RemediesTest extends EmbeddedNodes {
         written.keySet().removeIf(key -> key.startsWith("junk/"));
         doctor.finds("[alarms] .*mostly with history");
         node(1).compact();
-        doctor.follow("[alarms] m1, m2, m3: .*since the store takes .*, but only \\d % is in use");
+        doctor.follow("[alarms] m1, m2, m3: .*since the store takes .*, but only \\d % is in use", work);
         assertHealthy(doctor);
+    }
+
+    @Test
+    void savesDeletedKeysBeforeItCompactsThem() {
+        threeMembers(QUOTA, "storage=bbolt", "auto-compaction-retention=0");
+        IntStream.range(0, 24).forEach(i -> node(1).put("app/" + i, 200_000));
+        long deletion = node(1).member()
+                .kv()
+                .deleteRange(DeleteRangeRequest.of(KeyRange.prefix(Bytes.utf8("app/"))))
+                .join()
+                .header()
+                .revision();
+        Doctor doctor = Doctor.at(node(1).url + "," + node(2).url); // a plain "snapshot save" rejects two endpoints
+
+        assertThat(doctor.finds("[history] .*recently deleted keys")).contains("quoratectl rollback");
+        doctor.follow("[history] .*most of that history is recently deleted keys", work);
+
+        String line = "rollback app/ --prefix --yes --rev " + (deletion - 1) + " --plan " + work.resolve("plan")
+                + " --snapshot " + work.resolve("history-" + deletion + ".db");
+        assertThat(new InProcessCtl(node(1).url).run(line, "").out()).contains("restored 24 keys");
     }
 
     @Test
@@ -143,7 +164,7 @@ class RemediesTest extends EmbeddedNodes {
                     .maintenance()
                     .alarm(new AlarmRequest(AlarmAction.ACTIVATE, 0xabc, type))
                     .join();
-            doctor.follow("[alarms] abc: the alarm " + type + " refuses writes, although all");
+            doctor.follow("[alarms] abc: the alarm " + type + " refuses writes, although all", work);
             assertHealthy(doctor);
         }
     }
@@ -167,7 +188,7 @@ class RemediesTest extends EmbeddedNodes {
                 .doesNotContain("member remove", "--force");
 
         node(3).launch().member();
-        doctor.follow("[members] \\w+: it was added, but has not started");
+        doctor.follow("[members] \\w+: it was added, but has not started", work);
         assertHealthy(doctor);
     }
 
@@ -176,7 +197,8 @@ class RemediesTest extends EmbeddedNodes {
         Doctor doctor = threeMembers();
         node(3).stop();
         write(2, "meanwhile", 3);
-        doctor.follow("[members] m3: its peers are not connected to it: m1 and m2 cannot connect to m3 at .*refused");
+        doctor.follow(
+                "[members] m3: its peers are not connected to it: m1 and m2 cannot connect to m3 at .*refused", work);
         addAndPromote();
         assertHealthy(doctor);
     }
@@ -197,7 +219,7 @@ class RemediesTest extends EmbeddedNodes {
             engine.flush();
         }
         node(3).launch().member();
-        doctor.follow("[hashes] m3: its keys differ");
+        doctor.follow("[hashes] m3: its keys differ", work);
         node(3).stop();
         addAndPromote();
         assertHealthy(doctor);
@@ -217,7 +239,7 @@ class RemediesTest extends EmbeddedNodes {
                         "initial-cluster",
                         initialCluster().replace(node(3).peerUrl, moved)));
         node(3).launch().member();
-        doctor.follow("[members] m3: the member list has its peer URL as .*, but it is configured with " + moved);
+        doctor.follow("[members] m3: the member list has its peer URL as .*, but it is configured with " + moved, work);
         assertHealthy(doctor);
     }
 }
