@@ -3,7 +3,6 @@ package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RequestOp;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -71,14 +70,14 @@ final class Batches implements AutoCloseable {
     }
 
     /** Passes the transactions to a consumer in the order in which they were added. */
-    void forEach(Consumer<List<RequestOp>> consumer) throws IOException {
-        inMemory.forEach(batch -> consumer.accept(List.copyOf(batch)));
+    void forEach(Consumer<List<PutRequest>> consumer) throws IOException {
+        inMemory.forEach(consumer);
         if (file == null) {
             return;
         }
         DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
         for (long i = 0; i < inFile; i++) {
-            List<RequestOp> batch = new ArrayList<>();
+            List<PutRequest> batch = new ArrayList<>();
             for (int left = in.readInt(); left > 0; left--) {
                 batch.add(PutRequest.of(read(in), read(in)));
             }

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.ctl.browse.Quotas.Quota;
 import dev.quorate.ctl.browse.Usage.Sum;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
@@ -39,7 +40,8 @@ final class DuCommand {
                     slashes than --depth gets its own line.
 
                     Sizes count keys and values at one revision. The database is larger, because it also holds old
-                    revisions, deleted keys and free space. A last line, on standard error, shows how much.\
+                    revisions, deleted keys and free space. A last line, on standard error, shows how much. The lines
+                    before it show each quota per prefix with its usage.\
                     """)
                 .flags(
                         Flag.number(
@@ -77,11 +79,16 @@ final class DuCommand {
         } catch (EtcdException e) {
             database = "the size of the database is unknown: " + ErrorText.of(e);
         }
+        List<Quota> quotas = new Quotas(session, client, console)
+                .usage(prefix.isEmpty() ? List.of() : List.of(prefix)).stream()
+                        .filter(quota -> quota.prefix().startsWith(prefix) || prefix.startsWith(quota.prefix()))
+                        .toList();
         if (format == Format.JSON) {
-            writeJson(new Json(console.out()), usage, pages.revision(), status);
+            writeJson(new Json(console.out()), usage, pages.revision(), status, quotas);
         } else {
             writeLines(console.out(), usage, pages.revision());
             console.out().flush();
+            quotas.forEach(quota -> console.err().println(quota.describe()));
             console.err().println(database); // scripts take the last line of standard output for the total
         }
     }
@@ -113,7 +120,8 @@ final class DuCommand {
         return quoted.equals('"' + text + '"') && !text.contains(" ") ? text : quoted;
     }
 
-    private static void writeJson(Json json, Usage usage, long revision, @Nullable StatusResponse status) {
+    private static void writeJson(
+            Json json, Usage usage, long revision, @Nullable StatusResponse status, List<Quota> quotas) {
         List<Sum> largest = usage.finish();
         json.open("{").number("revision", revision).name("prefixes").open("[");
         largest.forEach(sum -> writeCounts(json.open("{").textOrBase64("prefix", sum.prefix()), sum));
@@ -122,6 +130,16 @@ final class DuCommand {
         writeCounts(json.name("total").open("{"), usage.total());
         if (status != null) {
             json.number("db_size", status.dbSizeBytes()).number("db_size_in_use", status.dbSizeInUseBytes());
+        }
+        if (!quotas.isEmpty()) {
+            json.name("quotas").open("[");
+            for (Quota quota : quotas) {
+                json.open("{").textOrBase64("prefix", quota.prefix()).text("action", quota.action());
+                json.name("max_keys").literal(Long.toString(quota.keysMax()));
+                json.name("max_bytes").literal(Long.toString(quota.bytesMax()));
+                writeCounts(json, new Sum(quota.prefix(), quota.keys(), quota.bytes()));
+            }
+            json.close("]");
         }
         json.close("}").endLine();
     }

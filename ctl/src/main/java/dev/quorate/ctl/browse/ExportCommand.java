@@ -97,6 +97,9 @@ final class ExportCommand {
         boolean skipLeased = arguments.bool("skip-leased");
         KeySource keys = KeySource.open(
                 arguments, console, () -> Session.of(arguments, console).timedCalls(), range);
+        if (keys.head == null) {
+            console.err().println("warning: " + keys.whyEmpty());
+        }
         Progress progress = new Progress(console, "export");
         for (long done = 1; keys.head != null; progress.update(done++, keys.total)) {
             KeyValue each = keys.take(keys.head.key());

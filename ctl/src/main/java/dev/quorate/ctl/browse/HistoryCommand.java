@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.browse;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -21,6 +23,7 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +44,7 @@ final class HistoryCommand {
     private final Output out;
     private final boolean prefix;
     private Bytes previous = Bytes.EMPTY;
+    private long printed; // the last revision of a key
     private boolean found;
 
     private HistoryCommand(Session session, Console console, boolean prefix) {
@@ -55,7 +59,8 @@ final class HistoryCommand {
                 .description("""
                     Prints all uncompacted revisions of a key or a prefix.
 
-                    For a key, lines that a revision removed begin with '-', and lines that it added begin with '+'.\
+                    For a key, lines that a revision removed begin with '-', and lines that it added begin with '+'.
+                    A line with binary data is quoted.\
                     """)
                 .flags(Flag.bool("prefix", "print one line for each revision that changed keys with this prefix"))
                 .runs(HistoryCommand::run);
@@ -89,9 +94,12 @@ final class HistoryCommand {
                 }
                 compacted = end.compactRevision();
                 first = compacted + (compacted == first ? 1 : 0);
+                if (!prefix) {
+                    printValueAt(compacted, key, client);
+                }
             }
         }
-        if (exists && first > last) { // a compaction keeps the current value, but no watch returns it
+        if (exists && first > last) { // in case a further compaction has prevented the read
             print(new Event(EventType.PUT, current.kvs().get(0), null));
         }
         out.flush();
@@ -100,8 +108,24 @@ final class HistoryCommand {
                     .println("no changes of " + Quoted.of(key) + (compacted > 0 ? " in the remaining history" : "")
                             + (prefix ? "" : "; for the keys with this prefix, add --prefix"));
         }
-        if (compacted > 0 && (prefix || !found)) {
+        if (compacted > 0) {
             console.err().println("the history before revision " + compacted + " is compacted; only a backup has it");
+        }
+    }
+
+    /** A compaction keeps the value that a key has at its revision, but no watch returns that value. */
+    private void printValueAt(long compacted, Bytes key, Client client) {
+        try {
+            client.within(session.commandDeadline())
+                    .range(RangeRequest.builder(KeyRange.single(key))
+                            .revision(compacted)
+                            .build())
+                    .kvs()
+                    .forEach(kept -> print(new Event(EventType.PUT, kept, null)));
+        } catch (EtcdException e) {
+            if (!e.is(EtcdError.COMPACTED)) { // otherwise the next watch reports the later compaction
+                throw e;
+            }
         }
     }
 
@@ -168,15 +192,20 @@ final class HistoryCommand {
     }
 
     private void print(Event event) {
+        if (event.kv().modRevision() <= printed) {
+            return;
+        }
+        printed = event.kv().modRevision();
         String version = event.type() == EventType.DELETE
                 ? ""
                 : ", version " + event.kv().version();
-        out.println("revision " + event.kv().modRevision() + ": " + event.type() + version);
-        List<String> before =
-                previous.isEmpty() ? List.of() : List.of(previous.toUtf8().split("\n", -1));
+        String lease = event.kv().lease() == 0
+                ? ""
+                : ", lease " + Numbers.hex16(event.kv().lease());
+        out.println("revision " + printed + ": " + event.type() + version + lease);
         Bytes value = event.kv().value();
-        List<String> after =
-                value.isEmpty() ? List.of() : List.of(value.toUtf8().split("\n", -1));
+        List<String> before = lines(previous);
+        List<String> after = lines(value);
         int start = 0;
         while (start < Math.min(before.size(), after.size())
                 && before.get(start).equals(after.get(start))) {
@@ -187,9 +216,23 @@ final class HistoryCommand {
                 && before.get(before.size() - 1 - end).equals(after.get(after.size() - 1 - end))) {
             end++;
         }
-        before.subList(start, before.size() - end).forEach(line -> out.println("  - " + line));
-        after.subList(start, after.size() - end).forEach(line -> out.println("  + " + line));
+        before.subList(start, before.size() - end).forEach(line -> out.println("  - " + shown(line)));
+        after.subList(start, after.size() - end).forEach(line -> out.println("  + " + shown(line)));
         previous = value.compact();
         found = true;
+    }
+
+    /** Returns the lines with one character for each byte, so that invalid UTF-8 is compared exactly. */
+    private static List<String> lines(Bytes value) {
+        return value.isEmpty() ? List.of() : List.of(new String(value.toArray(), ISO_8859_1).split("\n", -1));
+    }
+
+    /** Quotes a line that has bytes other than printable characters and tabs. */
+    private static String shown(String line) {
+        Bytes bytes = Bytes.wrap(line.getBytes(ISO_8859_1));
+        String text = bytes.toUtf8();
+        String quoted = Quoted.of(bytes);
+        String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\t", "\\t");
+        return quoted.equals('"' + escaped + '"') ? text : quoted;
     }
 }

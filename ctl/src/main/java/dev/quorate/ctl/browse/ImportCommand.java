@@ -5,6 +5,9 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
@@ -15,15 +18,19 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
+import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.files.UserText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** {@code import}: checks all of standard input, and then stores its keys in transactions. */
 final class ImportCommand {
@@ -44,6 +51,7 @@ final class ImportCommand {
     private Batch longest = batch;
     private long batchCount;
     private long count;
+    private long sent;
     private long stored;
 
     /** Keys of one transaction, from a line of the input on. */
@@ -69,9 +77,13 @@ final class ImportCommand {
                     Imports keys and values from standard input, in the format of 'export'. JSON input may also be an
                     array, and an object may span several lines. The encoding is UTF-8, UTF-16 or UTF-32.
 
-                    The whole input is validated before the first key is written. A large input needs space in $TMPDIR.\
+                    The whole input is validated, and compared with the quotas, before the first key is written. A large
+                    input needs space in $TMPDIR.\
                     """)
-                .flags(ExportCommand.FORMAT, Flag.bool("dry-run", "validate the input without writing any keys"))
+                .flags(
+                        ExportCommand.FORMAT,
+                        SpaceCheck.IGNORE,
+                        Flag.bool("dry-run", "validate the input without writing any keys"))
                 .runs(ImportCommand::run);
     }
 
@@ -92,6 +104,15 @@ final class ImportCommand {
                     dryRun ? puts -> {} : puts -> keep(puts, batches, folder));
             command.check(yaml);
             if (!dryRun) {
+                SpaceCheck.Shortage shortage = arguments.bool(SpaceCheck.IGNORE.name())
+                        ? null
+                        : shortage(batches, client, new SpaceCheck(session, client, console));
+                if (shortage != null) {
+                    throw new ExitException(
+                            ExitException.FAILED,
+                            GlobalFlags.inCommands(shortage.advice(""), arguments, console)
+                                    + ". Then run the import again" + UNCHANGED);
+                }
                 command.store(batches, client);
             }
             console.out().println((dryRun ? "checked " : "imported ") + command.count + " keys");
@@ -165,6 +186,34 @@ final class ImportCommand {
         }
     }
 
+    /** Reads the keys that count towards a prefix quota, since only the difference to their old values counts. */
+    private static SpaceCheck.@Nullable Shortage shortage(Batches batches, Client client, SpaceCheck space)
+            throws IOException {
+        try {
+            batches.forEach(puts -> {
+                List<RequestOp> reads = puts.stream()
+                        .filter(put -> !space.limitsOf(put.key()).isEmpty())
+                        .<RequestOp>map(put -> RangeRequest.of(put.key()))
+                        .toList();
+                Map<Bytes, Long> old = new HashMap<>();
+                if (!reads.isEmpty()) {
+                    for (var found : client.txn(new TxnRequest(List.of(), reads, List.of()))
+                            .responses()) {
+                        ((RangeResponse) found).kvs().forEach(kv -> old.put(kv.key(), Rollback.stored(kv)));
+                    }
+                }
+                for (PutRequest put : puts) {
+                    long size = (long) put.key().length() + put.value().length();
+                    space.add(put.key(), old.getOrDefault(put.key(), SpaceCheck.MISSING), size);
+                }
+                space.endTransaction();
+            });
+        } catch (EtcdException e) {
+            throw new ExitException(ExitException.FAILED, ErrorText.of(e) + UNCHANGED);
+        }
+        return space.shortage(0);
+    }
+
     private void store(Batches batches, Client client) throws IOException {
         if (batchCount > 1) {
             checkLimits(largest, client);
@@ -173,7 +222,8 @@ final class ImportCommand {
         Progress progress = new Progress(console, "import");
         try {
             batches.forEach(puts -> {
-                client.txn(new TxnRequest(List.of(), puts, List.of()));
+                sent += puts.size();
+                client.txn(new TxnRequest(List.of(), List.copyOf(puts), List.of()));
                 stored += puts.size();
                 progress.update(stored, count);
             });
@@ -181,7 +231,11 @@ final class ImportCommand {
             throw new ExitException(
                     ExitException.FAILED,
                     ErrorText.of(e) + "; the server has confirmed the first " + stored + " of " + count
-                            + " keys, and the same import can be run again");
+                            + " keys"
+                            + (isRejection(e) && e.code() != StatusCode.RESOURCE_EXHAUSTED
+                                    ? ""
+                                    : " and may have stored " + (sent - stored) + " more")
+                            + ", and the same import can be run again");
         }
         progress.end();
     }
@@ -189,6 +243,11 @@ final class ImportCommand {
     /** Returns whether the size of a request can be the cause of a failure. */
     static boolean isLimit(EtcdException e) {
         return e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED;
+    }
+
+    /** Returns whether a failed request is over. After another failure, such as a timeout, it may still be applied. */
+    static boolean isRejection(EtcdException e) {
+        return isLimit(e) || e.code() == StatusCode.FAILED_PRECONDITION || e.code() == StatusCode.PERMISSION_DENIED;
     }
 
     /** The server does not publish its limits, but it also applies them to a branch that it does not execute. */

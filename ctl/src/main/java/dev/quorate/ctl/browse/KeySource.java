@@ -21,20 +21,22 @@ final class KeySource {
     static final Flag SNAPSHOT = Flag.string("snapshot", "", "snapshot or backup file from which to read the keys");
 
     private final Supplier<@Nullable KeyValue> rest;
+    private final @Nullable SnapshotKeys snapshot;
     /** Number of keys; 0 if it is unknown. */
     final long total;
     /** Smallest unread key; null after the last one. */
     @Nullable
     KeyValue head;
 
-    private KeySource(Supplier<@Nullable KeyValue> rest, long total) {
+    private KeySource(Supplier<@Nullable KeyValue> rest, long total, @Nullable SnapshotKeys snapshot) {
+        this.snapshot = snapshot;
         this.rest = rest;
         this.total = total;
         this.head = rest.get();
     }
 
     static KeySource of(PagedRange pages) {
-        return new KeySource(pages::next, pages.total());
+        return new KeySource(pages::next, pages.total(), null);
     }
 
     /** Opens the source that {@link #REVISION} and {@link #SNAPSHOT} select. A snapshot needs no client. */
@@ -52,12 +54,29 @@ final class KeySource {
         if (!keys.hasHash()) {
             console.err().println("warning: " + file + " has no checksum, so corrupt values cannot be detected");
         }
-        return new KeySource(keys::next, 0);
+        return new KeySource(keys::next, 0, keys);
+    }
+
+    /** Explains that the source has no key, and says where deleted keys may be. */
+    String whyEmpty() {
+        if (snapshot == null) {
+            return "no key has this prefix; to find deleted keys, run 'history --prefix', and pass an earlier revision to --rev";
+        }
+        long deletion = snapshot.lastDeletion();
+        return "the snapshot has no key with this prefix"
+                + (deletion == 0
+                        ? ""
+                        : ", since revision " + deletion + " deleted the last; add --rev " + (deletion - 1)
+                                + ", or an earlier one");
+    }
+
+    static KeyValue missing(Bytes key) {
+        return new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0);
     }
 
     /** Advances beyond a key, and returns it. A key that does not exist has version 0. */
     KeyValue take(Bytes key) {
-        KeyValue found = new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0);
+        KeyValue found = missing(key);
         for (; head != null && head.key().compareTo(key) <= 0; head = rest.get()) {
             found = head.key().equals(key) ? head : found;
         }

@@ -28,7 +28,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,19 +43,24 @@ import org.jspecify.annotations.Nullable;
 final class Rollback {
     private static final int COMPARES_MAX = 128;
     private static final int BYTES_MAX = 1 << 20;
+    private static final String LEASE_EXPIRED = "its lease has expired";
     private static final List<String> VERBS = List.of("restore", "change", "delete");
 
     private final Console console;
     private final Client client;
     private final PagedRange current;
+    private final SpaceCheck space;
     private final boolean dryRun;
     private final boolean undo;
     /** Positions in the plan of the changes to write. */
     private final BitSet selected = new BitSet();
+    /** Positions of the selected changes whose key has expired since the plan was saved. */
+    private final BitSet expired = new BitSet();
     /** Changes that were written, or listed in a dry run, by verb. */
     private final long[] counts = new long[VERBS.size()];
 
     private final List<Change> batch = new ArrayList<>();
+    private final Map<Long, Boolean> liveLeases = new HashMap<>();
     private @Nullable Change largest;
     private @Nullable Change largestUndo;
     private int position;
@@ -61,8 +68,11 @@ final class Rollback {
     private int batchCompares;
     private long leased;
     private long conflicts;
+    /** Changes of a transaction with an unknown outcome. */
+    private long inDoubt;
 
-    Rollback(Console console, Client client, PagedRange current, boolean dryRun, boolean undo) {
+    Rollback(Console console, Client client, PagedRange current, SpaceCheck space, boolean dryRun, boolean undo) {
+        this.space = space;
         this.console = console;
         this.client = client;
         this.current = current;
@@ -71,7 +81,7 @@ final class Rollback {
     }
 
     /** Selects the differences between a source and the cluster, and passes them to a new plan. */
-    void compare(KeySource source, boolean onlyDeleted, Plan.Sink plan) throws IOException {
+    void compare(KeySource source, boolean onlyDeleted, boolean withLeases, Plan.Sink plan) throws IOException {
         KeySource now = KeySource.of(current);
         Progress progress = new Progress(console, "compare");
         for (long done = 0; source.head != null || now.head != null; progress.update(++done, 0)) {
@@ -82,9 +92,12 @@ final class Rollback {
             if (looksSame(change.before(), change.after()) || (onlyDeleted && exists(change.before()))) {
                 continue;
             }
-            if (change.before().lease() != 0 || change.after().lease() != 0) {
-                leased++;
-                print("skip", key, ": it has or had a lease");
+            if (!exists(change.after()) && change.before().lease() != 0) {
+                skipLeased(key, "it has a lease, and expires with it");
+            } else if (hasExpired(change.after())) {
+                skipLeased(key, LEASE_EXPIRED);
+            } else if (change.after().lease() != 0 && !withLeases) {
+                skipLeased(key, "it had a lease that is still alive; --with-leases restores it");
             } else {
                 plan.accept(change);
                 select(position++, change);
@@ -100,10 +113,19 @@ final class Rollback {
         plan.passTo(planned -> {
             Change change = directed(planned);
             KeyValue found = now.take(change.before().key());
-            if (undo ? isResultOf(planned, found) : found.equals(planned.before())) {
-                select(position, change);
-            } else if (!looksSame(found, change.after())) {
-                conflict(change);
+            if (!undo && !exists(found) && hasExpired(change.before())) {
+                expired.set(position);
+                change = new Change(found, change.after());
+            }
+            boolean pending = undo ? isResultOf(planned, found) : found.equals(change.before());
+            if (pending || !looksSame(found, change.after())) {
+                if (hasExpired(change.after())) {
+                    skipLeased(found.key(), LEASE_EXPIRED);
+                } else if (pending) {
+                    select(position, change);
+                } else {
+                    conflict(change);
+                }
             }
             progress.update(++position, 0);
         });
@@ -118,6 +140,16 @@ final class Rollback {
         return state.version() != 0;
     }
 
+    /** Returns whether a key has a lease that no longer exists. */
+    private boolean hasExpired(KeyValue state) {
+        return state.lease() != 0
+                && !liveLeases.computeIfAbsent(
+                        state.lease(),
+                        id -> client.leases(leases -> leases.timeToLive(id, false))
+                                        .ttlSeconds()
+                                >= 0);
+    }
+
     private static boolean looksSame(KeyValue one, KeyValue other) {
         return exists(one) == exists(other) && one.value().equals(other.value()) && one.lease() == other.lease();
     }
@@ -130,6 +162,10 @@ final class Rollback {
 
     private void select(int at, Change change) {
         selected.set(at);
+        if (startsBatch(change)) {
+            space.endTransaction();
+        }
+        space.add(change.after().key(), stored(change.before()), stored(change.after()));
         if (largest == null || size(change.after()) > size(largest.after())) {
             largest = change;
         }
@@ -139,6 +175,30 @@ final class Rollback {
         if (dryRun) {
             print(count(change), change.after().key(), "");
         }
+    }
+
+    /** Adds a change to the size of the current transaction, or to the next one if it does not fit. */
+    private boolean startsBatch(Change change) {
+        long bytes = size(change.before()) + size(change.after());
+        int compares = guard(change).size();
+        boolean full = batchBytes + bytes > BYTES_MAX || batchCompares + compares > COMPARES_MAX;
+        batchBytes = bytes + (full ? 0 : batchBytes);
+        batchCompares = compares + (full ? 0 : batchCompares);
+        return full;
+    }
+
+    /** Returns the bytes that a key counts towards a quota. */
+    static long stored(KeyValue state) {
+        return exists(state) ? (long) state.key().length() + state.value().length() : SpaceCheck.MISSING;
+    }
+
+    long storeBytes() {
+        return space.bytes();
+    }
+
+    /** Returns why the selected changes do not fit the quotas, or null. */
+    SpaceCheck.@Nullable Shortage shortage() {
+        return space.shortage(largestUndo == null ? 0 : stored(largestUndo.after()));
     }
 
     private static long size(KeyValue state) {
@@ -154,6 +214,11 @@ final class Rollback {
     private void conflict(Change change) {
         conflicts++;
         print("skip", change.after().key(), ": another client has changed it");
+    }
+
+    private void skipLeased(Bytes key, String reason) {
+        leased++;
+        print("skip", key, ": " + reason);
     }
 
     private void print(String verb, Bytes key, String reason) {
@@ -182,8 +247,8 @@ final class Rollback {
                 throw new ExitException(
                         ExitException.FAILED,
                         failure + DuCommand.shown(change.after().key()) + ": " + ErrorText.of(e)
-                                + "; no key was written. Roll back prefixes without that key, or remove the cause and run: "
-                                + next);
+                                + "; no key was written. Roll back prefixes without that key, or remove the cause and run `"
+                                + next + "`");
             }
         }
     }
@@ -191,6 +256,10 @@ final class Rollback {
     /** Returns whether no key differs, not even one that is skipped. */
     boolean foundNothing() {
         return isEmpty() && leased + conflicts == 0;
+    }
+
+    boolean hasSkippedLeases() {
+        return leased > 0;
     }
 
     boolean hasWritten() {
@@ -206,21 +275,19 @@ final class Rollback {
         Progress progress = new Progress(console, "rollback");
         int total = position;
         position = 0;
+        batchBytes = 0;
+        batchCompares = 0;
         plan.passTo(planned -> {
             if (selected.get(position++)) {
-                Change change = directed(planned);
-                long bytes = size(change.before()) + size(change.after());
-                int compares = guard(change).size();
-                if (batchBytes + bytes > BYTES_MAX || batchCompares + compares > COMPARES_MAX) {
+                Change change = expired.get(position - 1)
+                        ? new Change(KeySource.missing(planned.after().key()), planned.after())
+                        : directed(planned);
+                if (startsBatch(change)) {
                     write(batch);
                     batch.clear();
-                    batchBytes = 0;
-                    batchCompares = 0;
                     progress.update(position, total);
                 }
                 batch.add(change);
-                batchBytes += bytes;
-                batchCompares += compares;
             }
         });
         write(batch);
@@ -236,11 +303,18 @@ final class Rollback {
         try {
             response = client.txn(request(changes));
         } catch (EtcdException e) {
-            if (!ImportCommand.isLimit(e) || e.is(EtcdError.NO_SPACE) || changes.size() == 1) {
+            boolean leaseEnded = e.is(EtcdError.LEASE_NOT_FOUND);
+            if (leaseEnded && changes.size() == 1) {
+                skipLeased(changes.get(0).after().key(), LEASE_EXPIRED);
+            } else if (countIfWritten(changes, e)
+                    || !(leaseEnded || ImportCommand.isLimit(e))
+                    || e.is(EtcdError.NO_SPACE)
+                    || changes.size() == 1) {
                 throw e;
+            } else {
+                write(changes.subList(0, changes.size() / 2));
+                write(changes.subList(changes.size() / 2, changes.size()));
             }
-            write(changes.subList(0, changes.size() / 2));
-            write(changes.subList(changes.size() / 2, changes.size()));
             return;
         }
         if (response.succeeded()) {
@@ -264,6 +338,28 @@ final class Rollback {
         }
     }
 
+    /**
+     * Counts the changes of a failed transaction if it was applied, as the one that exceeds the quota can be. A
+     * transaction is atomic, so one key shows that.
+     */
+    private boolean countIfWritten(List<Change> changes, EtcdException failure) {
+        Change first = changes.get(0);
+        inDoubt = changes.size();
+        try {
+            KeyValues found = client.range(RangeRequest.of(first.after().key())).kvs();
+            if (isResultOf(
+                    first, found.isEmpty() ? KeySource.missing(first.after().key()) : found.get(0))) {
+                changes.forEach(this::count);
+                inDoubt = 0;
+                return true;
+            }
+            inDoubt = ImportCommand.isRejection(failure) ? 0 : inDoubt;
+        } catch (EtcdException e) {
+            failure.addSuppressed(e);
+        }
+        return false;
+    }
+
     private TxnRequest request(List<Change> changes) {
         List<Compare> guards = new ArrayList<>();
         List<RequestOp> writes = new ArrayList<>();
@@ -272,7 +368,7 @@ final class Rollback {
             guards.addAll(guard(change));
             writes.add(
                     exists(after)
-                            ? PutRequest.of(after.key(), after.value())
+                            ? PutRequest.of(after.key(), after.value()).withLease(after.lease())
                             : DeleteRangeRequest.of(KeyRange.single(after.key())));
         }
         List<RequestOp> reads = changes.stream()
@@ -303,7 +399,8 @@ final class Rollback {
                 .println((dryRun ? "would restore " : "restored ") + counts[0] + " keys, "
                         + (dryRun ? "change " : "changed ") + counts[1] + (dryRun ? ", delete " : ", deleted ")
                         + counts[2] + "; skipped " + leased + " with a lease, " + conflicts
-                        + " changed by other clients");
+                        + " changed by other clients"
+                        + (inDoubt == 0 ? "" : "; " + inDoubt + " more keys may have been written"));
         return conflicts;
     }
 }

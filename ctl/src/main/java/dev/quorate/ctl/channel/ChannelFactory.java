@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
@@ -57,11 +58,16 @@ public record ChannelFactory(
     /**
      * Reads a page over a connection like that of a channel, without a time limit.
      *
+     * @param token the token of a login, or empty
      * @param aborts receives a task that ends the wait
      * @param chain receives the certificates of the server, if the connection has TLS
      */
     public HttpCaller.Response get(
-            String endpoint, String path, Consumer<Runnable> aborts, Consumer<List<X509Certificate>> chain)
+            String endpoint,
+            String path,
+            String token,
+            Consumer<Runnable> aborts,
+            Consumer<List<X509Certificate>> chain)
             throws IOException {
         Endpoint parsed = Endpoint.parse(endpoint);
         ClientTls secure = tlsOf(parsed);
@@ -74,7 +80,9 @@ public record ChannelFactory(
                         .toList());
             }
             return HttpCaller.get(
-                    socket, URI.create("http://" + (parsed.port() == 0 ? "localhost" : parsed.authority()) + path));
+                    socket,
+                    URI.create("http://" + (parsed.port() == 0 ? "localhost" : parsed.authority()) + path),
+                    token.isEmpty() ? Map.of() : Map.of("Authorization", token));
         }
     }
 }

@@ -226,7 +226,7 @@ final class Examination {
 
     private String get(String address, String path, Map<String, List<Expiry>> chains) throws IOException {
         var page = settings.channels()
-                .get(address, path, console.resources()::add, chain -> chains.put(address, expiries(chain)));
+                .get(address, path, "", console.resources()::add, chain -> chains.put(address, expiries(chain)));
         if (page.status() != 200 && !page.body().contains("[-]")) { // "[-]" marks a failed health check
             throw new IOException(path + " has the status " + page.status());
         }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.RemoteSettings;
+import dev.quorate.connect.HttpCaller;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
 import dev.quorate.ctl.client.ErrorText;
@@ -14,6 +16,11 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.print.Display;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
 
 /** Client and output of a command, as its flags and the environment configure them. */
@@ -124,6 +131,39 @@ public final class Session {
         } catch (EtcdException e) {
             throw new ExitException(ExitException.BAD_CONNECTION, ErrorText.of(e));
         }
+    }
+
+    /**
+     * Reads an HTTP page from the first endpoint that responds within the time limit of the command.
+     *
+     * @param token the token of a login, or empty
+     * @return empty if the server does not have the page, or denies access to it
+     */
+    public String page(String path, String token) throws IOException {
+        IOException failure = new IOException("no endpoint");
+        for (String endpoint : endpoints()) {
+            FutureTask<HttpCaller.Response> read = new FutureTask<>(
+                    () -> settings.channels().get(endpoint, path, token, console.resources()::add, chain -> {}));
+            Thread thread = new Thread(read, "page");
+            thread.setDaemon(true);
+            thread.start();
+            try {
+                HttpCaller.Response page = read.get(commandDeadline().remainingNanos(), TimeUnit.NANOSECONDS);
+                if (page.status() == 200 || List.of(401, 403, 404).contains(page.status())) {
+                    return page.status() == 200 ? page.body() : "";
+                }
+                failure = new IOException(endpoint + " responds with the status " + page.status());
+            } catch (ExecutionException e) {
+                failure = new IOException(
+                        endpoint + ": " + FailureText.of(Objects.requireNonNullElse(e.getCause(), e)), e);
+            } catch (TimeoutException e) {
+                failure = new IOException(endpoint + " has not responded within --command-timeout", e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw EtcdError.CONTEXT_CANCELED.exception();
+            }
+        }
+        throw failure;
     }
 
     /**

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.files.UserText;
 import java.io.ByteArrayInputStream;
@@ -181,7 +180,7 @@ class ImportInputTest {
     @Test
     void keepsTheOrderOfBatchesBeyondTheMemoryLimit(@TempDir Path folder) throws IOException {
         List<List<PutRequest>> added = new ArrayList<>();
-        List<List<RequestOp>> read = new ArrayList<>();
+        List<List<PutRequest>> read = new ArrayList<>();
         try (Batches batches = new Batches(folder, 2000)) {
             for (int i = 0; i < 20; i++) {
                 added.add(List.of(put("a" + i, "v".repeat(i % 4 * 300)), put("b", "")));

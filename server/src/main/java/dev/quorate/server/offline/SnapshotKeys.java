@@ -33,6 +33,8 @@ public final class SnapshotKeys implements AutoCloseable {
     /** First key of the next pass; null after the last pass. */
     private @Nullable Bytes rest = Bytes.EMPTY;
 
+    private long lastDeletion;
+
     /**
      * Opens a file and verifies it.
      *
@@ -76,6 +78,11 @@ public final class SnapshotKeys implements AutoCloseable {
         return file.hasHash();
     }
 
+    /** Returns the last revision that deleted one of the keys read so far; 0 if the file has none. */
+    public long lastDeletion() {
+        return lastDeletion;
+    }
+
     /** Returns the next key, or null after the last one. */
     public @Nullable KeyValue next() {
         while (window.isEmpty() && rest != null) {
@@ -97,6 +104,8 @@ public final class SnapshotKeys implements AutoCloseable {
                         KeyValue copy = KeyValue.decode(Bytes.wrap(rows.value().toArray()));
                         window.put(copy.key(), copy);
                         bytes += size(copy);
+                    } else {
+                        lastDeletion = Math.max(lastDeletion, RevisionKeys.main(rows.key()));
                     }
                     while (bytes > memoryBytesMax && window.size() > 1) {
                         end = window.lastKey();

@@ -140,9 +140,11 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     /** Sends a {@code GET} on a connection of the caller, without a time limit. Follows no redirect. */
-    public static Response get(Socket socket, URI url) throws IOException {
+    public static Response get(Socket socket, URI url, Map<String, String> headers) throws IOException {
         InputStream in = new BufferedInputStream(socket.getInputStream());
-        write(new Connection(Origin.of(url), false, socket, socket, in), Request.get(url, 0));
+        write(
+                new Connection(Origin.of(url), false, socket, socket, in),
+                new Request("GET", url, headers, Bytes.EMPTY, 0));
         ResponseStream response = new ResponseStream(in);
         return whole(response.status, response.headers, response);
     }

@@ -244,7 +244,21 @@ class ExportImportTest {
         long second = put("history", "2");
         clear(source);
         assertThat(from.run("history history", "").out())
-                .isEqualTo("revision " + second + ": PUT, version 2\n  + 2\nrevision " + (second + 1)
-                        + ": DELETE\n  - 2\n");
+                .isEqualTo("revision " + first + ": PUT, version 1\n  + 1\nrevision " + second
+                        + ": PUT, version 2\n  - 1\n  + 2\nrevision " + (second + 1) + ": DELETE\n  - 2\n");
+        assertThat(from.run("history history", "").err()).contains("is compacted");
+    }
+
+    @Test
+    void quotesTheBinaryLinesOfAHistory() {
+        for (int last : new int[] {0xfe, 0xff}) {
+            byte[] value = {'"', '\t', '\n', 0x1b, (byte) last};
+            source.kv()
+                    .put(PutRequest.of(Bytes.utf8("binary"), Bytes.wrap(value)))
+                    .join();
+        }
+        assertThat(from.run("history binary", "").out())
+                .contains("  + \"\t\n")
+                .endsWith("version 2\n  - \"\\x1b\\xfe\"\n  + \"\\x1b\\xff\"\n");
     }
 }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The promise of {@code rollback}, key by key: a key ends with its value in the source, unless it is outside the range,
- * has or had a lease, or was written by another client meanwhile. Such a key is not touched. An undo returns each key
- * that no other client has written to its value before the rollback.
+ * had a lease (without {@code --with-leases}), is new and has a lease, or was written by another client meanwhile. Such
+ * a key is not touched. An undo returns each key that no other client has written to its value before the rollback.
  *
  * <p>Writers, compactions and interruptions act between the calls of the command. An interruption after a transaction
  * leaves the same state as a transaction whose response was lost.
@@ -101,9 +101,10 @@ final class RollbackModel {
         Map<Bytes, KeyValue> before = read();
         boolean single = random.nextInt(6) == 0;
         boolean onlyDeleted = random.nextInt(4) == 0;
+        boolean withLeases = random.nextBoolean();
         KeyRange range = single ? KeyRange.single(raw("p")) : PREFIX;
         String line = "rollback p --rev " + sourceRevision + (single ? "" : " --prefix")
-                + (onlyDeleted ? " --only-deleted" : "");
+                + (onlyDeleted ? " --only-deleted" : "") + (withLeases ? " --with-leases" : "");
         assertThat(new InProcessCtl(endpoint).run(line, "").exitCode()).isZero();
         assertThat(read()).as("%s: dry run", where).isEqualTo(before);
 
@@ -121,7 +122,8 @@ final class RollbackModel {
         }
         Map<Bytes, KeyValue> wanted = new HashMap<>(before);
         for (Bytes key : keys) {
-            boolean leased = isLeased(source.get(key)) || isLeased(before.get(key));
+            boolean leased =
+                    source.containsKey(key) ? isLeased(source.get(key)) && !withLeases : isLeased(before.get(key));
             if (range.contains(key) && !leased && !(onlyDeleted && before.containsKey(key))) {
                 wanted.compute(key, (any, old) -> source.get(key));
             }
@@ -160,11 +162,12 @@ final class RollbackModel {
                 assertThat(value(found)).as(what).isIn(null, value(to.get(key)));
             } else if (other != null) {
                 assertThat(found).as(what).isEqualTo(other.orElse(null));
-            } else if (Objects.equals(value(from.get(key)), value(to.get(key)))) {
+            } else if (Objects.equals(value(from.get(key)), value(to.get(key)))
+                    && isLeased(from.get(key)) == isLeased(to.get(key))) {
                 assertThat(found).as(what).isEqualTo(original.get(key));
             } else {
                 assertThat(value(found)).as(what).isEqualTo(value(to.get(key)));
-                assertThat(isLeased(found)).as(what).isFalse();
+                assertThat(isLeased(found)).as(what).isEqualTo(isLeased(to.get(key)));
             }
         }
     }
@@ -190,7 +193,9 @@ final class RollbackModel {
                 return false;
             }
             boolean conflicts = result.out().contains("another client has changed it");
-            assertThat(result.exitCode()).as("%s: %s", where, result).isEqualTo(conflicts ? 1 : 0);
+            boolean inVain = result.out().contains("restored 0 keys, changed 0, deleted 0;")
+                    && (result.out().contains("skip ") || result.err().contains("Error: no key differs"));
+            assertThat(result.exitCode()).as("%s: %s", where, result).isEqualTo(conflicts || inVain ? 1 : 0);
             assertThat(result.err()).as(where).doesNotContain("incomplete");
             return true;
         } catch (CancellationException e) {

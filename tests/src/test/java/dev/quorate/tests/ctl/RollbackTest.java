@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,19 +87,20 @@ class RollbackTest {
             restore a/1
             change a/2
             restore a/3
-            skip a/4: it has or had a lease
+            change a/4
             delete a/5
-            would restore 2 keys, change 1, delete 1; skipped 1 with a lease, 0 changed by other clients
+            would restore 2 keys, change 2, delete 1; skipped 0 with a lease, 0 changed by other clients
             this was a dry run; add --yes to write the changes
             """);
         assertThat(ok("rollback a/ --prefix --rev 5 --yes --plan " + plan))
-                .contains("restored 2 keys, changed 1, deleted 1;");
-        assertThat(ok("export --skip-leased")).isEqualTo(ok("export --rev 4"));
+                .contains("restored 2 keys, changed 2, deleted 1;");
+        assertThat(ok("export --skip-leased")).isEqualTo(ok("export --rev 5"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(plan)))
                 .isEqualTo("rw-------");
         assertThat(ok("rollback --yes --resume " + plan)).startsWith("restored 0 keys, changed 0, deleted 0;");
         assertThat(error("rollback a/ --prefix --rev 6 --yes --plan " + plan)).contains("already exists");
-        assertThat(ok("rollback --yes --undo " + plan)).startsWith("restored 1 keys, changed 1, deleted 2;");
+        assertThat(ok("rollback --yes --undo " + plan)).startsWith("restored 1 keys, changed 2, deleted 2;");
+        assertThat(ok("export --skip-leased")).doesNotContain("a/4");
     }
 
     @Test
@@ -118,7 +120,10 @@ class RollbackTest {
         assertThat(error("export --rev 7 --snapshot " + file)).contains("the revisions 3 to 6, not 7");
         InProcessCtl offline = new InProcessCtl("127.0.0.1:1");
         assertThat(offline.run("export --rev 5 --snapshot " + file, "")).isEqualTo(new Program(0, keys, ""));
-        assertThat(offline.run("export --snapshot " + file, "")).isEqualTo(new Program(0, "", ""));
+        Program empty = offline.run("export --snapshot " + file, "");
+        assertThat(empty.out()).isEmpty();
+        assertThat(empty.err()).contains("revision 6 deleted the last; add --rev 5");
+        assertThat(ctl.run("export a/", "").err()).contains("no key has this prefix", "--rev");
 
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length - 32));
@@ -157,22 +162,121 @@ class RollbackTest {
         assertThat(ok("rollback --yes --resume " + plan)).startsWith("restored 4 keys");
     }
 
-    @Test
-    void printsTheCommandThatContinuesAfterAFailure() {
-        String value = "x".repeat(600_000);
+    /** Runs the commands in the backticks of a message, and returns the output of the last one. */
+    private String follow(String message) {
+        String out = "";
+        for (String command : message.split("`", -1)[1].split(" && ", -1)) {
+            out = ok(command.substring("quoratectl ".length()).replace("history-", work + "/history-"));
+        }
+        return out;
+    }
+
+    /** Leaves over half of the quota under a/ at revision 5, and deletes it at revision 6. */
+    private void deleteLargeValues() {
         for (int i = 1; i <= 4; i++) {
-            ctl.run("put a/" + i, value);
+            ctl.run("put a/" + i, "x".repeat(600_000));
         }
         ok("del a/ --prefix");
+    }
+
+    @Test
+    void writesNothingThatExceedsTheQuotaAndPrintsTheStepsThatMakeRoom() {
+        deleteLargeValues();
+        assertThat(ok("rollback a/ --prefix --rev 5"))
+                .contains("need about 2.6 MB", "quota of 4.0 MB")
+                .doesNotContain("compact");
 
         String error = error("rollback a/ --prefix --rev 5 --yes --plan " + work.resolve("plan"));
-        assertThat(error).contains("database space exceeded", "incomplete");
+        assertThat(error).contains("no key was written", "`quoratectl snapshot save history-6.db");
+        assertThat(ok("alarm list")).isEmpty();
+        assertThat(ok("export")).isEmpty();
+
+        assertThat(follow(error)).startsWith("restored 4 keys");
+        assertThat(ok("du -w json")).contains("\"total\":{\"keys\":4,\"bytes\":2400012}");
+        assertThat(error("snapshot save --no-clobber " + work.resolve("history-6.db")))
+                .contains("already exists");
+        assertThat(ok("export --rev 5 --snapshot " + work.resolve("history-6.db")))
+                .hasLineCount(4);
+    }
+
+    @Test
+    void importsNothingThatExceedsTheQuotaAndPrintsTheStepsThatMakeRoom() {
+        deleteLargeValues();
+        String keys = ok("export --rev 5");
+
+        assertThat(ctl.run("import", keys + keys).err())
+                .contains("Raise --quota")
+                .doesNotContain("compact");
+        String error = ctl.run("import", keys).err();
+        assertThat(error).contains("nothing was imported");
+        assertThat(ok("alarm list")).isEmpty();
+        assertThat(ok("export")).isEmpty();
+
+        follow(error);
+        assertThat(ctl.run("import", keys).out()).isEqualTo("imported 4 keys\n");
+    }
+
+    @Test
+    void countsTheWrittenKeysAndPrintsTheCommandThatContinuesAfterAFailure() {
+        deleteLargeValues();
+
+        Program failed =
+                ctl.run("rollback a/ --prefix --rev 5 --yes --ignore-quotas --plan " + work.resolve("plan"), "");
+        assertThat(failed.err()).contains("database space exceeded", "incomplete");
+        assertThat(failed.out())
+                .contains("restored " + ok("export").lines().count() + " keys")
+                .doesNotContain("may");
         ok("compact 6 --physical");
         ok("defrag");
         ok("alarm disarm");
-        ok(error.substring(error.indexOf("rollback --yes")).strip());
+        follow(failed.err());
 
         assertThat(ok("du -w json")).contains("\"total\":{\"keys\":4,\"bytes\":2400012}");
+    }
+
+    @Test
+    void repeatsTheConnectionFlagsWithoutSecrets() {
+        deleteByMistake();
+        List.of("user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(this::ok);
+
+        assertThat(ok("rollback a/ --prefix --rev 5 --user root:secret --insecure-skip-tls-verify=false --plan "
+                        + work.resolve("plan")))
+                .contains("`quoratectl --insecure-skip-tls-verify=false --user=root rollback --yes --resume ")
+                .doesNotContain("secret");
+    }
+
+    private String lease() {
+        return ok("lease grant 600").split(" ", -1)[1];
+    }
+
+    @Test
+    void restoresKeysWithALiveLeaseOnlyOnRequest() {
+        String lease = lease();
+        ok("put a 1 --lease " + lease);
+        ok("del a");
+        String line = "rollback a --rev 2 --yes --plan " + work.resolve("plan");
+
+        assertThat(ok("rollback a --rev 2")).contains("--with-leases restores it");
+        assertThat(error(line)).contains("nothing was rolled back");
+        assertThat(ok(line + " --with-leases")).contains("restored 1 keys");
+        ok("lease revoke " + lease);
+        assertThat(ok("export")).isEmpty();
+        assertThat(ctl.run(line + "2 --with-leases", "").out()).contains("skip a: its lease has expired");
+        assertThat(error("rollback --yes --resume " + work.resolve("plan"))).contains("nothing was rolled back");
+    }
+
+    @Test
+    void resumesAfterTheLeaseOfTheWrongValueHasExpired() {
+        String lease = lease();
+        ok("put a right");
+        ok("put a wrong --lease " + lease);
+        String preview = ok("rollback a --rev 2 --plan " + work.resolve("plan"));
+        ok("lease revoke " + lease);
+
+        assertThat(follow(preview)).startsWith("restored 1 keys");
+        assertThat(error("rollback --yes --undo " + work.resolve("plan"))).contains("nothing was rolled back");
+        assertThat(ok("get a")).isEqualTo("a\nright\n");
     }
 
     @Test
@@ -208,7 +312,7 @@ class RollbackTest {
         ok("compact 6 --physical");
         ok("alarm disarm");
 
-        assertThat(ok(error.substring(error.indexOf("rollback --yes")).strip())).startsWith("restored 4 keys");
+        assertThat(follow(error)).startsWith("restored 4 keys");
     }
 
     @Test
@@ -227,12 +331,14 @@ class RollbackTest {
         ok("snapshot save " + empty);
         deleteByMistake();
         assertThat(ok("rollback a/ --prefix --rev 5 --plan " + work.resolve("dry")))
-                .contains("run: quoratectl rollback --yes --resume");
+                .contains("run `quoratectl rollback --yes --resume");
         ok("put a/1 1");
 
         assertThat(error("rollback --yes --undo " + work.resolve("dry"))).contains("never applied");
         assertThat(error("rollback a/ --prefix --yes --snapshot " + empty)).contains("no key with this prefix");
         assertThat(ctl.run("rollback a/ --rev 5", "").err()).contains("add --prefix");
+        assertThat(error("rollback a/ --rev 5 --yes --plan " + work.resolve("none")))
+                .contains("add --prefix");
         assertThat(ok("get a/1")).isEqualTo("a/1\n1\n");
     }
 }
