@@ -71,6 +71,9 @@ serviceAccount:
 
 # Flags of quorated, without the leading dashes, such as {quota-backend-bytes: 4294967296}.
 settings: {}
+# Rules of the prefix quotas, such as ["reject prefix /app/ keys=10000 bytes=100MiB"]. Changing them restarts no pod,
+# except when the list becomes empty or stops being empty.
+prefixQuotas: []
 # JVM options of the member, such as -Xmx600m. Commands such as quoratectl do not get them.
 javaOptions: ""
 

@@ -4,10 +4,18 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,51}$" $name) }}
   {{- fail (printf "the name %s must begin with a letter, and have no dot and at most 52 characters; choose another release name" $name) }}
 {{- end }}
+{{- $quotas := list }}
+{{- range .Values.prefixQuotas }}
+  {{- $rule := slice (regexSplit " +" . -1) 0 3 | join " " }}
+  {{- if has $rule $quotas }}
+    {{- fail (printf "prefixQuotas has two rules for %q; merge them" $rule) }}
+  {{- end }}
+  {{- $quotas = append $quotas $rule }}
+{{- end }}
 {{- range $flag, $value := .Values.settings }}
   {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $flag) }}
     {{- fail (printf "settings.%s is not the name of a flag; write it as in quota-backend-bytes" $flag) }}
-  {{- else if regexMatch "^(name|data-dir|wal-dir|config-file|autopilot|cert-file|key-file|auto-tls|peer-(auto-tls|client-cert-auth|.*-file)|(initial-(cluster|advertise|snapshot)|listen|advertise|discovery|backup).*)$" $flag }}
+  {{- else if regexMatch "^(name|data-dir|wal-dir|config-file|prefix-quota-file|autopilot|cert-file|key-file|auto-tls|peer-(auto-tls|client-cert-auth|.*-file)|(initial-(cluster|advertise|snapshot)|listen|advertise|discovery|backup).*)$" $flag }}
     {{- fail (printf "settings.%s conflicts with the flags that the chart sets; remove it, and see the chart's values" $flag) }}
   {{- else if eq $flag "force-new-cluster" }}
     {{- fail "settings.force-new-cluster would apply to every member; run quoratectl recover in one pod instead" }}

@@ -69,5 +69,7 @@ storageClassName: {{ quote . }}
 
 {{/* Changes with every upgrade that may restart the pods. */}}
 {{- define "quorate.podChecksum" -}}
-{{ list .Chart.Version .Chart.AppVersion (omit .Values "pods" "storage" "serviceMonitor" "global" "enabled") | toJson | sha256sum }}
+{{- $values := omit .Values "pods" "storage" "serviceMonitor" "global" "enabled" "prefixQuotas" }}
+{{- if .Values.prefixQuotas }}{{ $_ := set $values "prefixQuotas" true }}{{ end -}}
+{{ list .Chart.Version .Chart.AppVersion $values | toJson | sha256sum }}
 {{- end }}

@@ -115,6 +115,9 @@ spec:
             - --listen-client-urls={{ $scheme }}://0.0.0.0:2379
             - --listen-peer-urls=https://0.0.0.0:2380
             - --listen-metrics-urls=http://0.0.0.0:2381
+            {{- if .Values.prefixQuotas }}
+            - --prefix-quota-file=/quotas/rules
+            {{- end }}
             - --peer-client-cert-auth
             - --peer-cert-file=/tls/peer/tls.crt
             - --peer-key-file=/tls/peer/tls.key
@@ -215,12 +218,18 @@ spec:
             {{- end }}
             - {name: tmp, mountPath: /tmp}
             - {name: scripts, mountPath: /chart, readOnly: true}
+            {{- if .Values.prefixQuotas }}
+            - {name: quotas, mountPath: /quotas, readOnly: true}
+            {{- end }}
             {{- range $port, $_ := $tls }}
             - {name: {{ $port }}-tls, mountPath: /tls/{{ $port }}, readOnly: true}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
         - {name: scripts, configMap: {name: {{ $name }}-scripts, defaultMode: 365}} # mode 555
+        {{- if .Values.prefixQuotas }}
+        - {name: quotas, configMap: {name: {{ $name }}-quotas}}
+        {{- end }}
         {{- range $port, $secret := $tls }}
         - name: {{ $port }}-tls
           secret:

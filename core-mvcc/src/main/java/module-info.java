@@ -17,6 +17,8 @@ module dev.quorate.mvcc {
             dev.quorate.server;
     exports dev.quorate.mvcc.index to
             dev.quorate.server;
+    exports dev.quorate.quota to
+            dev.quorate.server;
     exports dev.quorate.schema to
             dev.quorate.server;
     exports dev.quorate.txn to

@@ -48,6 +48,18 @@ record Decision(boolean succeeded, List<RequestOp> ops, List<Decision> nested) {
         return new Decision(succeeded, ops, nested);
     }
 
+    List<RequestOp> flatten(List<RequestOp> into) {
+        int next = 0;
+        for (RequestOp op : ops) {
+            if (op instanceof TxnRequest) {
+                nested.get(next++).flatten(into);
+            } else {
+                into.add(op);
+            }
+        }
+        return into;
+    }
+
     private static boolean holds(ReadView view, Compare compare) {
         boolean withRecords = compare.target() == CompareTarget.VALUE || compare.target() == CompareTarget.LEASE;
         ReadView.Outcome outcome = view.test(compare.range(), withRecords, kv -> holds(compare, kv));

@@ -84,6 +84,11 @@ public final class TxnExecutor {
         return writer.inOneRevision(() -> execute(decision, view, memory, op -> applyChange(writer, op, memory)));
     }
 
+    /** Returns the operations that a transaction would execute on a state, with those of nested ones in their place. */
+    public static List<RequestOp> operations(ReadView view, TxnRequest request) {
+        return Decision.of(view, request).flatten(new ArrayList<>());
+    }
+
     private static ResponseOp applyChange(MvccWriter writer, RequestOp op, ResponseMemory memory) {
         if (op instanceof PutRequest put) {
             return writer.put(put, memory);

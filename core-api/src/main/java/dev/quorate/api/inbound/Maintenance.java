@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.inbound;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
 import dev.quorate.api.model.DowngradeAction;
@@ -8,6 +9,8 @@ import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.QuotaReport;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
@@ -70,4 +73,14 @@ public interface Maintenance {
      *     {@code UNKNOWN_METHOD}
      */
     CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version);
+
+    /**
+     * Returns the prefix quotas of this member; by default, none. Needs the role {@code root}, but no quorum.
+     *
+     * @param keys selects the prefixes that these keys count towards; empty for the fullest prefixes of each rule
+     */
+    @API(status = API.Status.INTERNAL)
+    default CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
+        return CompletableFuture.completedFuture(new QuotaReport("", List.of(), List.of()));
+    }
 }

@@ -29,6 +29,9 @@ public enum ProblemCode {
     QUOTA_KEYS("`quoratectl du` shows what takes the space. Raise --quota-backend-bytes on all members, or save a"
             + " snapshot, delete keys, compact and defragment"),
     QUOTA_FRAGMENTED("run `" + StoreSpace.DEFRAG + "`"),
+    QUOTA_PREFIX("`quoratectl du` shows what fills the prefix. Stop the client that writes too much, or raise the limit"
+            + " in --prefix-quota-file on all members"),
+    QUOTA_RULES("correct the file before the member restarts, because it does not start with this file"),
     HISTORY_LARGE("set or shorten --auto-compaction-retention"),
     MEMORY_KEYS("raise the heap size on all members, or save a snapshot, delete keys and compact"),
     MEMORY_REFUSALS("raise the heap size, or slow down the clients"),

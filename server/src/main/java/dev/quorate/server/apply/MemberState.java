@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param store keys and their history
  * @param quota limits the size of storage; with the autopilot, only on a voter
  * @param keyMemory limits the key index and the leases
+ * @param prefixQuotas limits the keys and bytes under prefixes
  * @param compactor removes the rows of compacted revisions
  * @param counts counts operations on keys
  * @param times measures requests
@@ -64,6 +65,7 @@ public record MemberState(
         MvccStore store,
         Quota quota,
         KeyMemory keyMemory,
+        PrefixQuotas prefixQuotas,
         Compactor compactor,
         OperationCounts counts,
         RequestTimes times,
@@ -106,6 +108,7 @@ public record MemberState(
                 store,
                 new Quota(quotaBytes, engine::sizeOnDisk, () -> autopilot && !membership.isVoter(settings.memberId())),
                 new KeyMemory(store, lessor, onHeap ? engine::sizeOnDisk : () -> 0, quotaBytes >= 0, budget),
+                new PrefixQuotas(store, environment),
                 new Compactor(
                         store.writer(),
                         environment.timer(),

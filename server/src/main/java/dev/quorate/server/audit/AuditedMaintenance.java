@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.audit;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AlarmAction;
@@ -12,7 +13,9 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.api.rpc.MaintenanceMethods;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Maintenance service that records calls. A snapshot is recorded too, since it contains all keys. */
@@ -70,5 +73,10 @@ record AuditedMaintenance(Maintenance maintenance, CallAudit audit) implements M
                 Subject.ofNames(MaintenanceMethods.DOWNGRADE, action.name(), version),
                 maintenance.downgrade(action, version),
                 DowngradeResponse::header);
+    }
+
+    @Override
+    public CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
+        return maintenance.prefixQuotas(keys);
     }
 }

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.config;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
@@ -18,6 +20,7 @@ import org.apiguardian.api.API;
  * @param auth tokens, passwords and the audit log
  * @param memoryBytes part of the heap that the member divides into its memory budget, at least 32 MiB; 0 for all of the
  *     heap, or half of it for an embedded member
+ * @param prefixQuotaFile rules that limit the keys and bytes under prefixes; reloaded when the file changes
  */
 @API(status = API.Status.EXPERIMENTAL)
 // More than seven components: one per limit or group of settings
@@ -29,7 +32,8 @@ public record ServiceConfig(
         LeaseConfig leases,
         CompactionConfig compaction,
         AuthConfig auth,
-        long memoryBytes) {
+        long memoryBytes,
+        Optional<Path> prefixQuotaFile) {
     /** Defaults of etcd. */
     public static final ServiceConfig DEFAULTS = new ServiceConfig(
             0,
@@ -52,6 +56,46 @@ public record ServiceConfig(
         this(quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, 0);
     }
 
+    /** Creates settings without prefix quotas. */
+    public ServiceConfig(
+            long quotaBytes,
+            int requestBytesMax,
+            int txnOpsMax,
+            Duration watchProgressInterval,
+            LeaseConfig leases,
+            CompactionConfig compaction,
+            AuthConfig auth,
+            long memoryBytes) {
+        this(
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                memoryBytes,
+                Optional.empty());
+    }
+
+    /**
+     * Returns a copy with another value of {@link #prefixQuotaFile}.
+     *
+     * @param value file with the rules of the prefix quotas; empty for none
+     */
+    public ServiceConfig withPrefixQuotaFile(Optional<Path> value) {
+        return new ServiceConfig(
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                memoryBytes,
+                value);
+    }
+
     /**
      * Returns a copy with another value of {@link #memoryBytes}.
      *
@@ -59,7 +103,15 @@ public record ServiceConfig(
      */
     public ServiceConfig withMemoryBytes(long value) {
         return new ServiceConfig(
-                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, value);
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                value,
+                prefixQuotaFile);
     }
 
     /**
@@ -70,7 +122,15 @@ public record ServiceConfig(
      */
     public ServiceConfig withQuotaBytes(long value) {
         return new ServiceConfig(
-                value, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, memoryBytes);
+                value,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                memoryBytes,
+                prefixQuotaFile);
     }
 
     /**
@@ -80,7 +140,15 @@ public record ServiceConfig(
      */
     public ServiceConfig withRequestBytesMax(int value) {
         return new ServiceConfig(
-                quotaBytes, value, txnOpsMax, watchProgressInterval, leases, compaction, auth, memoryBytes);
+                quotaBytes,
+                value,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                memoryBytes,
+                prefixQuotaFile);
     }
 
     /**
@@ -90,7 +158,15 @@ public record ServiceConfig(
      */
     public ServiceConfig withTxnOpsMax(int value) {
         return new ServiceConfig(
-                quotaBytes, requestBytesMax, value, watchProgressInterval, leases, compaction, auth, memoryBytes);
+                quotaBytes,
+                requestBytesMax,
+                value,
+                watchProgressInterval,
+                leases,
+                compaction,
+                auth,
+                memoryBytes,
+                prefixQuotaFile);
     }
 
     /**
@@ -99,7 +175,8 @@ public record ServiceConfig(
      * @param value interval between progress notifications of idle watches
      */
     public ServiceConfig withWatchProgressInterval(Duration value) {
-        return new ServiceConfig(quotaBytes, requestBytesMax, txnOpsMax, value, leases, compaction, auth, memoryBytes);
+        return new ServiceConfig(
+                quotaBytes, requestBytesMax, txnOpsMax, value, leases, compaction, auth, memoryBytes, prefixQuotaFile);
     }
 
     /**
@@ -116,7 +193,8 @@ public record ServiceConfig(
                 change.apply(leases),
                 compaction,
                 auth,
-                memoryBytes);
+                memoryBytes,
+                prefixQuotaFile);
     }
 
     /**
@@ -126,7 +204,15 @@ public record ServiceConfig(
      */
     public ServiceConfig withCompaction(CompactionConfig value) {
         return new ServiceConfig(
-                quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, value, auth, memoryBytes);
+                quotaBytes,
+                requestBytesMax,
+                txnOpsMax,
+                watchProgressInterval,
+                leases,
+                value,
+                auth,
+                memoryBytes,
+                prefixQuotaFile);
     }
 
     /**
@@ -143,6 +229,7 @@ public record ServiceConfig(
                 leases,
                 compaction,
                 change.apply(auth),
-                memoryBytes);
+                memoryBytes,
+                prefixQuotaFile);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.service;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AlarmAction;
@@ -11,7 +12,9 @@ import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.server.access.Access;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -60,5 +63,10 @@ record CallerMaintenance(Maintenance maintenance, Access access) implements Main
     @Override
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
         return access.asAdmin(() -> maintenance.downgrade(action, version));
+    }
+
+    @Override
+    public CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
+        return access.asAdmin(() -> maintenance.prefixQuotas(keys));
     }
 }

@@ -30,6 +30,7 @@ import dev.quorate.server.apply.Compactor;
 import dev.quorate.server.apply.KeyMemory;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.apply.OperationCounts;
+import dev.quorate.server.apply.PrefixQuotas;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.replication.RequestTimes;
@@ -67,6 +68,7 @@ public final class KvService implements Kv {
     private final Headers headers;
     private final QuotaAlarmer quota;
     private final KeyMemory keyMemory;
+    private final PrefixQuotas prefixQuotas;
     private final Compactor compactor;
     private final StorageEngine engine;
     private final int streamChunkBytes;
@@ -91,6 +93,7 @@ public final class KvService implements Kv {
         this.compactor = state.compactor();
         this.quota = quota;
         this.keyMemory = state.keyMemory();
+        this.prefixQuotas = state.prefixQuotas();
         this.counts = state.counts();
         this.times = state.times();
         this.checks = new TxnChecks(settings.config().service().txnOpsMax());
@@ -109,6 +112,7 @@ public final class KvService implements Kv {
         this.compactor = shared.compactor;
         this.quota = shared.quota;
         this.keyMemory = shared.keyMemory;
+        this.prefixQuotas = shared.prefixQuotas;
         this.counts = shared.counts;
         this.times = shared.times;
         this.checks = shared.checks;
@@ -248,11 +252,16 @@ public final class KvService implements Kv {
             return CompletableFuture.failedFuture(e);
         }
         Command.Put put = new Command.Put(request);
-        return access.inOrder(writer -> keyMemory.admit(
-                request,
-                access,
-                replication,
-                () -> request.prevKv() ? propose(writer, request, put) : writer.propose(put)));
+        return access.inOrder(
+                writer -> admit(request, () -> request.prevKv() ? propose(writer, request, put) : writer.propose(put)));
+    }
+
+    /** Proposes a write if the prefix quotas and the key index have room for it. */
+    private <R> CompletableFuture<R> admit(RequestOp request, Supplier<CompletableFuture<R>> proposal) {
+        return prefixQuotas.hasRules()
+                ? prefixQuotas.admit(
+                        request, access, replication, () -> keyMemory.admit(request, access, replication, proposal))
+                : keyMemory.admit(request, access, replication, proposal);
     }
 
     private <R> CompletableFuture<R> propose(Access writer, RequestOp request, Command<R> command) {
@@ -301,7 +310,7 @@ public final class KvService implements Kv {
                     () -> timedRead(reader, request, start),
                     () -> isShort(request)));
         }
-        return keyMemory.admit(request, access, replication, () -> propose.apply(new Command.Txn(request)));
+        return admit(request, () -> propose.apply(new Command.Txn(request)));
     }
 
     private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {

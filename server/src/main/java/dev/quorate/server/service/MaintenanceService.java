@@ -3,6 +3,7 @@ package dev.quorate.server.service;
 
 import dev.quorate.alarm.AlarmStore;
 import dev.quorate.alarm.Quota;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.SnapshotStream;
@@ -19,6 +20,7 @@ import dev.quorate.api.model.HashResponse;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccStore;
@@ -27,6 +29,7 @@ import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.Command;
 import dev.quorate.server.apply.KeyMemory;
 import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.apply.PrefixQuotas;
 import dev.quorate.server.replication.LeaderTransfers;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Proposals;
@@ -56,6 +59,7 @@ public final class MaintenanceService implements Maintenance {
     private final Headers headers;
     private final Quota quota;
     private final KeyMemory keyMemory;
+    private final PrefixQuotas prefixQuotas;
     private final Consumer<Throwable> onFailure;
     private final Executor pool;
     private final LinearizableReads reads;
@@ -87,6 +91,7 @@ public final class MaintenanceService implements Maintenance {
         this.headers = headers;
         this.quota = state.quota();
         this.keyMemory = state.keyMemory();
+        this.prefixQuotas = state.prefixQuotas();
         this.onFailure = state.onStorageFailure();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
@@ -177,6 +182,11 @@ public final class MaintenanceService implements Maintenance {
                 membership.isLearner(headers.memberId()),
                 membership.storageVersion(),
                 membership.downgrade()));
+    }
+
+    @Override
+    public CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
+        return reads.readOnPool(() -> prefixQuotas.report(keys));
     }
 
     @Override

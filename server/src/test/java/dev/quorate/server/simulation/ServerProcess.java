@@ -193,6 +193,10 @@ final class ServerProcess extends SimulatedProcess {
         return calls;
     }
 
+    Member member() {
+        return Objects.requireNonNull(member);
+    }
+
     Services services() {
         return Objects.requireNonNull(member).services();
     }

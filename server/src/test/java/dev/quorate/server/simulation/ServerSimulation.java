@@ -64,8 +64,9 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final @Nullable PlannedChanges planned;
     private final ServerSettings settings;
     private final Path folder;
-    private final boolean partitioned;
-    private final boolean crashing;
+    private @Nullable QuotaClients quotas;
+    private boolean partitioned;
+    private boolean crashing;
     private final boolean changing;
     private final boolean hanging;
     private final int faultsApart; // only one of so many faults and repairs happens, so that each state lasts longer
@@ -133,6 +134,14 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         ServerSimulation simulation = new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true);
         simulation.network.delayLinks();
         return simulation;
+    }
+
+    /** Adds clients of prefix quotas, crashes and partitions to a cluster without faults. */
+    QuotaClients addQuotasAndFaults() {
+        partitioned = true;
+        crashing = true;
+        quotas = new QuotaClients(this, client);
+        return quotas;
     }
 
     /** Returns the leader, once all members have applied its log. */
@@ -425,6 +434,8 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             } else if (dice < 18) {
                 kv.compact(life, 4);
             }
+        } else if (quotas != null && dice(2) == 0) {
+            quotas.ask(life, dice(3) == 0 ? leases.some() : 0);
         } else if (dice < 58) {
             kv.ask(life, dice(3) == 0 ? leases.some() : 0);
         } else if (dice < 80) {

@@ -191,6 +191,11 @@ public final class MemberFlags {
                                 "quota-backend-bytes",
                                 "Storage quota: the database size in bytes at which writes are rejected. 0 means 2 GiB, or less with the `memory` engine. A negative value disables the quota.")
                         .number(now.quotaBytes()))
+                .withPrefixQuotaFile(in.flag(
+                                "prefix-quota-file",
+                                "File with rules that limit the keys and bytes under prefixes. It is reloaded when it changes.")
+                        .own()
+                        .path(now.prefixQuotaFile()))
                 .withMemoryBytes(in.flag(
                                 "memory-budget-bytes",
                                 "Heap memory in bytes for requests, responses, caches and the key index; at least 32 MiB. 0 means the whole heap, or half of the heap in an embedded member.")

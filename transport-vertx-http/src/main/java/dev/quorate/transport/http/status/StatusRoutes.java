@@ -113,6 +113,7 @@ public final class StatusRoutes implements RouteSet {
         Map<String, Handler> routes = common(caller -> services.as(caller).problems());
         DebugVars debugVars = new DebugVars(services.as(Caller.TRUSTED).maintenance());
         routes.put("/version", get(request -> CompletableFuture.completedFuture(version())));
+        routes.put("/quotas", get(request -> QuotaPage.of(services, request)));
         routes.put("/debug/vars", get(request -> debugVars.page()));
         return routes;
     }

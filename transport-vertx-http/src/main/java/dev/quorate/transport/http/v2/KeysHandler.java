@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.JsonWriter;
 import dev.quorate.keys.v2.Action;
@@ -176,6 +177,8 @@ final class KeysHandler implements Handler {
                     new RequestException(RequestError.INVALID_FIELD, "the request is larger than --max-request-bytes");
         } else if (failure instanceof EtcdException known && known.is(EtcdError.TOO_MANY_OPS)) {
             request = new RequestException(RequestError.INVALID_FIELD, "the path has too many parts for --max-txn-ops");
+        } else if (failure instanceof EtcdException known && QuotaReport.isExceeded(known)) {
+            request = new RequestException(RequestError.INVALID_FIELD, FailureText.of(known)); // clients retry a 500
         } else if (failure instanceof EtcdException known) {
             request = ErrorPages.isDenied(known)
                     ? new RequestException(RequestError.UNAUTHORIZED, "Insufficient credentials")

@@ -1,0 +1,8 @@
+{{- with .Values.prefixQuotas }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "quorate.metadata" (list $ "-quotas") | nindent 2 }}
+data:
+  rules: {{ append . "end" | join "\n" | quote }}
+{{- end }}
