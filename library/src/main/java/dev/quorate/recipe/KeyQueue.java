@@ -18,6 +18,7 @@ import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.problem.QuotaReport;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -145,11 +146,12 @@ public final class KeyQueue {
 
     /**
      * Converts a failure to the error that etcd returns. In etcd, these services call the store through a client that
-     * drops the status code and keeps only the text.
+     * drops the status code and keeps only the text. The error of a prefix quota keeps its code, which shows that the
+     * request had no effect.
      */
     static Throwable toClientError(Throwable failure) {
         Throwable cause = EtcdException.causeOf(failure);
-        return cause instanceof EtcdException known && known.getMessage() != null
+        return cause instanceof EtcdException known && known.getMessage() != null && !QuotaReport.isExceeded(known)
                 ? new EtcdException(StatusCode.UNKNOWN, known.getMessage())
                 : cause;
     }
