@@ -135,7 +135,9 @@ final class SpaceCheck {
             }
         }
         try {
-            return storeBytes == 0 ? null : storeShortage(Math.max(bytes(), rehearsedBytes) + TRANSACTION_BYTES);
+            return storeBytes + rehearsedBytes == 0
+                    ? null
+                    : storeShortage(Math.max(bytes(), rehearsedBytes) + TRANSACTION_BYTES);
         } catch (IOException | NumberFormatException e) {
             console.err().println("warning: cannot check that the keys fit the store's quota: " + FailureText.of(e));
             return null;

@@ -246,6 +246,51 @@ class RollbackTest {
                 .doesNotContain("secret");
     }
 
+    @Test
+    void checksTheQuotasPerPrefixAndShowsThemInDu() throws IOException {
+        Path rules = Files.writeString(
+                work.resolve("rules"),
+                "reject each-child a/ keys=2\nreject prefix b bytes=5000B\nwarn prefix c keys=0\nend\n");
+        try (EmbeddedMember limited = member(Map.of("prefix-quota-file", rules.toString()))) {
+            InProcessCtl root = new InProcessCtl(limited.clientUrls().get(0));
+            List.of(
+                            "put a/x/1 1",
+                            "put a/x/2 2",
+                            "del a/x/1",
+                            "put a/x/3 3",
+                            "user add root:pw",
+                            "user grant-role root root",
+                            "user add u:pw",
+                            "role add r",
+                            "role grant-permission r --prefix readwrite b",
+                            "user grant-role u r",
+                            "auth enable")
+                    .forEach(line ->
+                            assertThat(root.run(line, "").exitCode()).as(line).isZero());
+            String line = "rollback a/ --prefix --rev 3 --yes --user root:pw --plan " + work.resolve("plan");
+
+            assertThat(root.run(line + " --only-deleted", "").err())
+                    .contains("no key was written", "add 1 keys", "quota of a/x/ (reject): 2 of 2 keys");
+            assertThat(root.run(line + "2", "").out()).contains("restored 1 keys, changed 0, deleted 1;");
+
+            String large = "{\"key\":\"b1\",\"value\":\"" + "x".repeat(3000) + "\"}{\"key\":\"c\",\"value\":\"\"}";
+            for (int run = 0; run < 2; run++) { // the second run adds nothing
+                assertThat(root.run("import --user root:pw", large)).isEqualTo(new Program(0, "imported 2 keys\n", ""));
+            }
+            assertThat(root.run("import --user root:pw", large.replace("b1", "b2"))
+                            .err())
+                    .contains("exceeds the quota of b (reject)", "nothing was imported");
+            assertThat(root.run("import --user u:pw", "{\"key\":\"b3\",\"value\":\"\"}"))
+                    .isEqualTo(new Program(0, "imported 1 keys\n", ""));
+
+            assertThat(root.run("du --user root:pw", "").err())
+                    .contains("quota of a/x/ (reject): 2 of 2 keys", "quota of c (warn): 1 of 0 keys", "of 5.0 kB");
+            assertThat(root.run("du a/y/ -w json --user root:pw", "").out())
+                    .endsWith("\"quotas\":[{\"prefix\":\"a/y/\",\"action\":\"reject\",\"max_keys\":2,\"max_bytes\":-1,"
+                            + "\"keys\":0,\"bytes\":0}]}\n");
+        }
+    }
+
     private String lease() {
         return ok("lease grant 600").split(" ", -1)[1];
     }
