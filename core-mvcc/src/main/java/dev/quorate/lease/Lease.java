@@ -34,6 +34,9 @@ final class Lease {
     /** Whether a renewal came after the expiry. Reset when the expiry changes. */
     boolean renewedTooLate;
 
+    /** Whether it was ever renewed on this member. */
+    boolean renewed;
+
     /** Callbacks for the revocation; mutable once the first one is added. */
     List<Runnable> callbacks = List.of();
 

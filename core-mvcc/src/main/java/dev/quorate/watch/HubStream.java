@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.watch;
 
+import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
@@ -23,6 +24,7 @@ public final class HubStream implements WatchStream {
 
     final Runnable onAvailable;
     final ResponseQueue queue;
+    final Caller caller;
 
     /** Position in the order in which the streams were opened. */
     final long number;
@@ -58,8 +60,10 @@ public final class HubStream implements WatchStream {
             StreamOperations operations,
             Runnable onAvailable,
             ResponseQueue queue,
+            Caller caller,
             long number,
             long progressIntervalNanos) {
+        this.caller = caller;
         this.number = number;
         this.operations = operations;
         this.onAvailable = onAvailable;

@@ -15,7 +15,7 @@ public final class WatchMemory {
     public static final int TINY_BYTES = 2 << 10;
 
     /** Estimated size of a watcher without its keys. */
-    private static final int WATCHER_BYTES = 512;
+    public static final int WATCHER_BYTES = 512;
 
     /** Number of watchers of a stream that may use the whole share for connections. */
     private static final int FIRST_WATCHERS = 8;

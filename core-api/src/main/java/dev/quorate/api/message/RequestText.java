@@ -47,6 +47,13 @@ public final class RequestText {
                 : text.text.substring(0, CHARS_MAX) + "... (" + text.text.length() + " characters)";
     }
 
+    /** Returns the first 200 bytes of a key or a name in quotation marks. */
+    public static String quote(Bytes value) {
+        RequestText text = new RequestText();
+        text.bytes("", value.slice(0, Math.min(value.length(), 200)));
+        return value.isEmpty() ? "\"\"" : text.text.substring(1);
+    }
+
     private void append(RequestOp request) {
         if (text.length() > CHARS_MAX) {
             return;

@@ -19,6 +19,9 @@ public enum ProblemCode {
             "remove the flag, and restart the member. Keep the data directories of its former peers, which may have later writes: they exit when they reach this member"),
     MEMBERS_SLOW(
             "check the bandwidth of that link and the CPU. If the members are far apart, raise --election-timeout on all of them"),
+    MEMBERS_UNSTABLE(
+            "unless a member keeps restarting or pausing, check the network between them: packet loss, a"
+                    + " proxy or firewall that cuts connections, or an MTU that drops large packets (test it with ping -M do -s SIZE)"),
     MEMBERS_CLOCK("synchronize the clocks, for example with NTP"),
     LAG_FOLLOWER("unless it catches up, check its disk, CPU and network"),
     LAG_SNAPSHOT("wait, and restart neither member; if it is too slow, check their disks and the network"),
@@ -35,6 +38,16 @@ public enum ProblemCode {
     HISTORY_LARGE("set or shorten --auto-compaction-retention"),
     MEMORY_KEYS("raise the heap size on all members, or save a snapshot, delete keys and compact"),
     MEMORY_REFUSALS("raise the heap size, or slow down the clients"),
+    CLIENTS_LISTS("make that client read in pages (a limit), read a narrower range, or list once and then watch"),
+    CLIENTS_LEASES("make the client that grants them reuse or revoke its leases, or give them a shorter TTL."
+            + " `quoratectl lease list` shows them. Revoke only those for which \"lease timetolive ID --keys\" shows no"
+            + " key and whose client has stopped, since the keys of a lease end with it"),
+    CLIENTS_WATCHERS("make that client cancel the watches that it no longer needs; restarting it frees them. If it"
+            + " needs them all, watch a prefix instead of single keys, or raise the heap size"),
+    CLIENTS_SLOW_WATCHERS("repair or restart that client, or make it watch fewer keys. It gets the events later, unless"
+            + " a compaction discards them first"),
+    CLIENTS_LOGINS("make that client keep its connection and its token, instead of logging in for each request"),
+    CLIENTS_REJECTED("correct that client"),
     CONNECTIONS_DESCRIPTORS("look for a client that leaks connections, or raise the limit (ulimit -n, LimitNOFILE)"),
     CONNECTIONS_MEMORY("look for a client that leaks connections, or raise the heap size"),
     DISK_SLOW("give the member a faster disk, or one of its own"),

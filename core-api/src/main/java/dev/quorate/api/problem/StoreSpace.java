@@ -35,7 +35,9 @@ public record StoreSpace(
     public static final String DEFRAG = "quoratectl defrag --cluster --command-timeout=10m";
 
     private static final double QUOTA_SHARE = 0.8;
-    private static final double MEMORY_SHARE = 0.7;
+
+    /** Share of the key index memory from which it is a problem. */
+    public static final double MEMORY_SHARE = 0.7;
 
     /** Returns at most one problem of the quota and one of the memory. A deletion is the last remedy. */
     public List<Problem> problems() {

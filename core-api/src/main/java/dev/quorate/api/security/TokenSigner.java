@@ -26,6 +26,12 @@ public interface TokenSigner {
     @Nullable
     Content verify(String token, long nowMillis);
 
+    /** Returns a text that differs if two signers differ in algorithm, public key or TTL. It reveals no secret. */
+    @API(status = API.Status.INTERNAL)
+    default String describe() {
+        return "";
+    }
+
     /**
      * Content of a token.
      *

@@ -21,4 +21,10 @@ public final class AddressText {
         String host = ip == null ? inet.getHostString() : ip.getHostAddress();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + inet.getPort();
     }
+
+    /** Returns a network address without its port, so that a client gains no turns by opening more connections. */
+    public static String hostOf(String address) {
+        int port = address.lastIndexOf(':');
+        return port < 0 ? address : address.substring(0, port);
+    }
 }

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param histograms whether the duration of calls is measured per method
  * @param clock source of time
  * @param tracer records spans; null for none. Not offered to other programs
+ * @param clients receives failed and expensive calls. Not offered to other programs
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record CallMonitoring(
         Duration slowCall,
         boolean histograms,
         Clock clock,
-        @API(status = API.Status.INTERNAL) @Nullable CallTracer tracer) {
+        @API(status = API.Status.INTERNAL) @Nullable CallTracer tracer,
+        @API(status = API.Status.INTERNAL) ClientEvents clients) {
     /** Logs and measures nothing. */
     public static final CallMonitoring NONE = new CallMonitoring(Duration.ofNanos(Long.MAX_VALUE), false, new Clock() {
         @Override
@@ -39,6 +41,6 @@ public record CallMonitoring(
 
     /** Creates settings without tracing. */
     public CallMonitoring(Duration slowCall, boolean histograms, Clock clock) {
-        this(slowCall, histograms, clock, null);
+        this(slowCall, histograms, clock, null, ClientEvents.NONE);
     }
 }

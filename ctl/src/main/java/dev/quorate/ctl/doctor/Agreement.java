@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.doctor;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** Finds members whose answers contradict each other. */
@@ -18,6 +22,9 @@ final class Agreement {
     static final String CHOOSE =
             "stop the clients' writes, do not reconnect separate sides, and delete nothing: each side may have writes that the other"
                     + " lacks. Save a snapshot of each, and choose one as docs/operators/troubleshooting.md#members-disagree describes";
+
+    private static final String SAME =
+            "give all members the same value, restarting one at a time. For a limit or a retention, choose the largest";
 
     private final Survey survey;
     private final Findings findings;
@@ -124,6 +131,60 @@ final class Agreement {
                     outvoted ? "the majority agrees, so replace this member: " + survey.replacement(id) : CHOOSE);
         }
         return differing.isEmpty() ? agreeing : Set.of();
+    }
+
+    /**
+     * Reports each setting that differs between members, and returns the sources that reject a token which another
+     * member accepts. That also finds different shared secrets, which no member shows.
+     */
+    List<Source> settings(List<Source> sources) {
+        List<Source> members = sources.stream()
+                .filter(one -> survey.members.containsKey(one.id()))
+                .toList();
+        Map<String, Map<String, String>> flags = new TreeMap<>();
+        Map<String, Long> memory = new TreeMap<>();
+        for (Source source : members) {
+            String name = survey.name(source.id());
+            BiConsumer<String, String> add = (flag, value) ->
+                    flags.computeIfAbsent(flag, first -> new TreeMap<>()).put(name, value);
+            source.metrics()
+                    .named("quorate_setting_info")
+                    .forEach(one -> add.accept(one.label("flag"), one.label("value")));
+            double quota = MemberChecks.quota(source.status(), source.metrics());
+            if (!Double.isNaN(quota)) {
+                add.accept("quota-backend-bytes", String.valueOf((long) quota));
+            }
+            memory.put(name, (long) source.metrics().value("quorate_memory_limit_bytes", "keys") >> 20);
+        }
+        flags.values().removeIf(values -> Set.copyOf(values.values()).size() == 1);
+        flags.forEach((flag, values) -> differs(values.keySet(), "--" + flag + " differs: " + values, SAME));
+        memory.values().removeIf(mebibytes -> mebibytes == 0);
+        if (!memory.isEmpty() && Collections.max(memory.values()) >= 2 * Collections.min(memory.values())) {
+            differs(
+                    memory.keySet(),
+                    "the memory for keys differs, so one member can accept more than another can hold: " + memory
+                            + " MiB",
+                    "raise the heap size or --memory-budget-bytes of the smaller members, one at a time");
+        }
+        List<Source> rejecting = members.stream()
+                .filter(one ->
+                        EtcdError.INVALID_AUTH_TOKEN.text().equals(one.gaps().get(Check.VERSIONS)))
+                .toList();
+        Source accepting =
+                members.stream().filter(one -> one.status() != null).findFirst().orElse(null);
+        if (accepting == null) {
+            return List.of();
+        } else if (!flags.containsKey("auth-token")) {
+            differs(
+                    rejecting.stream().map(one -> survey.name(one.id())).toList(),
+                    "it rejects an auth token that " + survey.name(accepting.id()) + " accepts",
+                    "give all members the same --auth-token, with the same signing key, and synchronize their clocks");
+        }
+        return rejecting;
+    }
+
+    private void differs(Collection<String> names, String text, String remedy) {
+        names.forEach(name -> findings.problem(Check.SETTINGS, name, text, remedy));
     }
 
     void versions() {

@@ -56,6 +56,11 @@ final class Availability {
                 .forEach(one -> silence(one.address(), one.silence()));
         survey.members.values().forEach(member -> advertised(member, all));
         blame(broken, true);
+        List<Link> unstable = links(ProblemCode.MEMBERS_UNSTABLE);
+        unstable.removeIf(link -> Stream.of(link.from, link.to)
+                .anyMatch(id -> survey.explained.contains(id)
+                        || survey.has(id, ProblemCode.STALL_WORKERS, ProblemCode.STALL_PAUSES)));
+        blame(unstable, true);
         blame(links(ProblemCode.MEMBERS_SLOW), false);
         blame(links(ProblemCode.MEMBERS_CLOCK), false);
         quorum();
@@ -124,11 +129,12 @@ final class Availability {
             String text = !links.isEmpty()
                     ? state + ": " + describe(links)
                     : member.name().isEmpty() ? state : state + ", and " + reason;
-            findings.problem(
-                    Check.MEMBERS,
-                    name,
-                    text,
-                    rejection(links).map(Problem::remedy).orElseGet(() -> revival(member)));
+            // The process there may have served writes as a cluster of its own, or be a member of another cluster.
+            String remedy = member.name().isEmpty() && text.contains("cluster ID mismatch")
+                    ? "if the process at that URL is the new member, it was started with --initial-cluster-state=new or"
+                            + " with old data. Stop it, move its data directory to a safe place, and " + revival(member)
+                    : rejection(links).map(Problem::remedy).orElseGet(() -> revival(member));
+            findings.problem(Check.MEMBERS, name, text, remedy);
         } else if (isJoining(member) && !reason.equals(Source.LATE)) {
             findings.unchecked(Check.MEMBERS, name, "it is still catching up");
             return; // the leader's report of its progress is the problem

@@ -24,6 +24,8 @@ enum Check {
     CERTIFICATES,
     AUTOPILOT,
     CONNECTIONS,
+    CLIENTS,
+    SETTINGS,
     TASKS;
 
     String text() {

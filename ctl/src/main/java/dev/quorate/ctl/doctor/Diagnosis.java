@@ -65,7 +65,8 @@ final class Diagnosis {
             return;
         }
         new Availability(survey).run(new ArrayList<>(sources));
-        sources.forEach(this::refusal);
+        List<Source> rejecting = agreement.settings(sources);
+        sources.stream().filter(one -> !rejecting.contains(one)).forEach(this::refusal);
         Alarms.report(survey, agreement.data(revisions.getOrDefault(cluster, 0L)));
         agreement.versions();
         lag();

@@ -137,12 +137,16 @@ final class Examination {
                 .thenCompose(index ->
                         remote.join().maintenance().status().thenApply(later -> index - later.raftAppliedIndex()));
         Map<String, List<Expiry>> chains = new ConcurrentHashMap<>();
-        var stall = onThread(() -> get(address, "/livez", chains).strip().replaceFirst("^ok$", ""));
-        var list = onThread(() -> ProblemPage.parse(get(address, "/problems", chains)));
+        var stall = onThread(() -> get(address, "/livez", "", chains).strip().replaceFirst("^ok$", ""));
+        // The status shows that the member has applied the login. Without it, the list only lacks its details.
+        var list = status.handle((answer, failure) ->
+                        failure == null ? login.exceptionally(none -> "").join() : "")
+                .completeOnTimeout("", deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
+                .thenCompose(token -> onThread(() -> ProblemPage.parse(get(address, "/problems", token, chains))));
         // An older release serves /metrics and /livez on one thread, so /metrics is requested after /livez.
         var page = stall.handle((text, failure) -> true)
                 .completeOnTimeout(false, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
-                .thenCompose(asked -> onThread(() -> Samples.parse(get(address, "/metrics", chains))));
+                .thenCompose(asked -> onThread(() -> Samples.parse(get(address, "/metrics", "", chains))));
         discoveries.add(members);
         questions.addAll(List.of(hash, lag, page, stall, list));
         return () -> {
@@ -224,9 +228,9 @@ final class Examination {
                         once -> services.maintenance().hashKv(revision));
     }
 
-    private String get(String address, String path, Map<String, List<Expiry>> chains) throws IOException {
+    private String get(String address, String path, String token, Map<String, List<Expiry>> chains) throws IOException {
         var page = settings.channels()
-                .get(address, path, "", console.resources()::add, chain -> chains.put(address, expiries(chain)));
+                .get(address, path, token, console.resources()::add, chain -> chains.put(address, expiries(chain)));
         if (page.status() != 200 && !page.body().contains("[-]")) { // "[-]" marks a failed health check
             throw new IOException(path + " has the status " + page.status());
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Reads the page {@code /problems} of a member. */
+/** Reads the page {@code /problems} of a member. The details of a problem become part of its cause. */
 final class ProblemPage {
     private ProblemPage() {}
 
@@ -33,10 +33,11 @@ final class ProblemPage {
                 }
                 UnaryOperator<String> field = name -> fields.getOrDefault(name, "");
                 String ended = field.apply("ended");
+                String details = field.apply("details");
                 all.add(new Problem(
                         field.apply("code"),
                         field.apply("subject"),
-                        field.apply("cause"),
+                        field.apply("cause") + (details.isEmpty() ? "" : ": " + details),
                         field.apply("remedy"),
                         Instant.parse(field.apply("since")),
                         ended.isEmpty() ? null : Instant.parse(ended)));

@@ -37,7 +37,7 @@ class DiagnosisTest {
     @Tag("slow")
     void reportsExactlyTheFaults() {
         assertThat(checkRandomClusters(3000))
-                .hasSize(Check.values().length - 4); // those of endpoints and lists are not made here
+                .hasSize(Check.values().length - 6); // those of endpoints and lists are not made here
     }
 
     @Test
@@ -58,23 +58,38 @@ class DiagnosisTest {
                 .containsExactly(Source.LATE, lag);
     }
 
-    /** Member 1 leads and has this problem. Member 2 is a learner that does not serve clients yet. */
+    @Test
+    void namesTheMissingFlagOnlyForAMemberThatHasNeverStarted() {
+        Problem mismatch = ProblemCode.MEMBERS_MISMATCH.of("2", "cannot connect to 2: cluster ID mismatch");
+        assertThat(findingsOfAJoin("", "refused", mismatch, 0, 0).map(Findings.Finding::remedy))
+                .singleElement()
+                .asString()
+                .contains("move its data directory", "--initial-cluster-state=existing");
+        assertThat(findingsOfAJoin("m2", "refused", mismatch, 0, 0).map(Findings.Finding::remedy))
+                .containsExactly(ProblemCode.MEMBERS_MISMATCH.remedy());
+    }
+
     private static Stream<String> problemsOfAJoin(String name, String silence, Problem problem, long lag) {
+        return findingsOfAJoin(name, silence, problem, lag, 1).map(Findings.Finding::text);
+    }
+
+    /** Member 1 leads and has this problem. Member 2 is a learner that does not serve clients yet. */
+    private static Stream<Findings.Finding> findingsOfAJoin(
+            String name, String silence, Problem problem, long lag, int connected) {
         List<Member> members = List.of(
                 new Member(1, "m1", List.of(), List.of("http://h1:1"), false),
                 new Member(2, name, List.of(), List.of("http://h2:1"), true));
         ResponseHeader header = new ResponseHeader(7, 1, 9, 2);
         StatusResponse status = new StatusResponse(
                 header, "3.7.1", 1, 1, 1000, 1, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
-        Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} 1\n"
+        Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} " + connected + "\n"
                 + "quorate_follower_lag_entries{To=\"2\"} " + lag);
         Samples none = Samples.parse("");
         List<Source> sources = List.of(
                 new Source(
                         "h1:1", true, "", status, members, null, 0, page, "", List.of(), Map.of(), 9, List.of(problem)),
                 new Source("h2:1", true, silence, null, List.of(), null, 0, none, "", List.of(), Map.of(), 0, null));
-        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream()
-                .map(Findings.Finding::text);
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream();
     }
 
     /** Returns the checks that found a problem. */

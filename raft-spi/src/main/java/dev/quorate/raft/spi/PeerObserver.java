@@ -98,4 +98,8 @@ public interface PeerObserver {
      * @param whole whether the snapshot was complete and was saved
      */
     default void snapshotReceived(long memberId, long nanos, boolean whole) {}
+
+    /** Called when a stream to a member was lost, even if the member stays connected through another one. */
+    @API(status = API.Status.INTERNAL)
+    default void streamLost(long memberId) {}
 }

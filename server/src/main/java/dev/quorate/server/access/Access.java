@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.access;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
@@ -45,6 +46,27 @@ public final class Access implements KeyMemory.Permissions {
         AuditLog audit = control.audit();
         if (audit != null) {
             audit.addDeniedWatch(caller, control::userOf, range, failure);
+        }
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public void countRejection(String error, Bytes key) {
+        control.clients().rejected(caller, error, key);
+    }
+
+    public void countGrant() {
+        control.clients().granted(caller);
+    }
+
+    /** Counts a login that has succeeded, or has failed because of its credentials. */
+    public void countLogin(Bytes user, @Nullable Throwable failure) {
+        if (failure == null
+                || (EtcdException.causeOf(failure) instanceof EtcdException known
+                        && (known.is(EtcdError.AUTH_FAILED) || known.is(EtcdError.NO_PASSWORD_USER)))) {
+            control.clients().login(caller.address(), user, failure == null);
         }
     }
 

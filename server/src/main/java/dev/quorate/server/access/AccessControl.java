@@ -20,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param rules permissions that requests need
  * @param replication proposes commands, and waits for logins that this member has not applied yet
  * @param audit the audit log; null if there is none
+ * @param clients counts rejected and expensive requests
  */
 @API(status = API.Status.INTERNAL)
 public record AccessControl(
         Authenticator authenticator,
         RequestRules rules,
         Replication replication,
-        @Nullable AuditLog audit) {
+        @Nullable AuditLog audit,
+        ClientCounts clients) {
     public static AccessControl of(
             MemberState state, Replication replication, MemberSettings settings, Environment environment) {
         Credentials credentials = environment.credentials();
@@ -35,7 +37,12 @@ public record AccessControl(
                 credentials == null ? null : credentials.signer(),
                 settings.certificatesAreUsers(),
                 environment.clock());
-        return new AccessControl(authenticator, new RequestRules(state.lessor()), replication, environment.audit());
+        return new AccessControl(
+                authenticator,
+                new RequestRules(state.lessor()),
+                replication,
+                environment.audit(),
+                new ClientCounts(environment.clock(), caller -> userOf(authenticator, caller)));
     }
 
     public Access of(Caller caller) {
@@ -51,6 +58,10 @@ public record AccessControl(
 
     /** Returns the user of a caller for the audit log; empty if there is none or its token is not valid. */
     public String userOf(Caller caller) {
+        return userOf(authenticator, caller);
+    }
+
+    private static String userOf(Authenticator authenticator, Caller caller) {
         if (!authenticator.state().enabled() || caller.equals(Caller.TRUSTED)) {
             return "";
         }

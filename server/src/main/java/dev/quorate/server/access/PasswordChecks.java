@@ -3,9 +3,9 @@ package dev.quorate.server.access;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.text.AddressText;
 import dev.quorate.server.password.PasswordPool;
 import dev.quorate.server.runtime.Credentials;
-import dev.quorate.server.runtime.FairQueue;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ public final class PasswordChecks {
      */
     CompletableFuture<Boolean> matches(String address, Bytes user, Bytes password, Bytes hash) {
         PasswordPool present = pool;
-        return present == null ? missing() : present.check(FairQueue.hostOf(address), user, password, hash);
+        return present == null ? missing() : present.check(AddressText.hostOf(address), user, password, hash);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class PasswordChecks {
      */
     public CompletableFuture<Bytes> hash(String address, Bytes user, Bytes password) {
         PasswordPool present = pool;
-        return present == null ? missing() : present.hash(FairQueue.hostOf(address), user, password);
+        return present == null ? missing() : present.hash(AddressText.hostOf(address), user, password);
     }
 
     private static <T> CompletableFuture<T> missing() {

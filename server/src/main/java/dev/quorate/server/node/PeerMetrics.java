@@ -162,9 +162,15 @@ public final class PeerMetrics implements PeerObserver {
         Peer peer = of(memberId);
         if (peer.active && !active) {
             peer.disconnections.add(1);
+            problems.streamLost(memberId);
         }
         peer.active = active;
         problems.reset(memberId);
+    }
+
+    @Override
+    public void streamLost(long memberId) {
+        problems.streamLost(memberId);
     }
 
     @Override

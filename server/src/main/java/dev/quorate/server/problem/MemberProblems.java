@@ -28,6 +28,10 @@ public final class MemberProblems {
     private static final int LEADERLESS_ELECTIONS = 4;
     private static final int ELECTIONS_MAX = 3;
     private static final int PAUSES_MAX = 2;
+    private static final Map<MemoryBudget.Use, ProblemCode> CAUSES = Map.of(
+            MemoryBudget.Use.CONNECTIONS, ProblemCode.CLIENTS_WATCHERS,
+            MemoryBudget.Use.WATCHES, ProblemCode.CLIENTS_SLOW_WATCHERS,
+            MemoryBudget.Use.RESPONSES, ProblemCode.CLIENTS_LISTS);
 
     private final Member member;
     private final Consensus consensus;
@@ -36,6 +40,7 @@ public final class MemberProblems {
     private final RecentCount elections = new RecentCount(15);
     private final RecentCount pauses = new RecentCount(5);
     private final Map<MemoryBudget.Use, RecentCount> refusals = new EnumMap<>(MemoryBudget.Use.class);
+    private final WatcherProblems watchers;
     private long leaderNanos; // when a leader was last known
     private long leaderTerm;
     private long polledNanos;
@@ -46,6 +51,7 @@ public final class MemberProblems {
         consensus = member.replication().consensus();
         electionNanos =
                 TimeUnit.MILLISECONDS.toNanos(Math.max(1000, member.settings().electionMillis()));
+        watchers = new WatcherProblems(member.clientCounts()::nameOf);
         leaderNanos = now();
         polledNanos = leaderNanos;
     }
@@ -66,7 +72,10 @@ public final class MemberProblems {
         LaggingFollowers lag = new LaggingFollowers(checks::followers, environment.clock());
         list.watch(lag::problems, lag);
         list.watch(checks::resources);
-        list.watch(new SpaceProblems(member.state(), environment, freeBytes, reserveBytes)::problems);
+        list.watch(checks::clients);
+        new SharedSettings(environment.metrics()).show(member, environment);
+        list.watch(new SpaceProblems(
+                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes)::problems);
         list.watch(() -> peers.problems(membership));
         list.watch(() ->
                 PeerUrlCheck.problems(urls, membership.member(member.settings().memberId()), membership));
@@ -138,11 +147,24 @@ public final class MemberProblems {
             found.add(ProblemCode.STALL_PAUSES.of(
                     "the process was paused for over an election timeout " + count + " times in five minutes"));
         }
+        return found;
+    }
+
+    /** Reports a lack of memory only if no problem of clients explains it. */
+    private List<Problem> clients() {
+        List<Problem> found = new ArrayList<>(member.clientCounts().problems());
+        found.addAll(watchers.problems(
+                member.watches().usage(WatcherProblems.WATCHERS_MIN),
+                environment.memory().share(MemoryBudget.Use.CONNECTIONS),
+                now()));
         for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
-            long refused = refusals.computeIfAbsent(use, first -> new RecentCount(5))
-                    .update(environment.memory().share(use).refusals(), polledNanos);
+            RecentCount recent = refusals.computeIfAbsent(use, first -> new RecentCount(5));
+            long refused = recent.update(environment.memory().share(use).refusals(), now());
             String share = use.name().toLowerCase(Locale.ROOT);
-            if (refused > 0 && use != MemoryBudget.Use.KEYS) { // that share has a problem of its own
+            ProblemCode cause = CAUSES.get(use);
+            if (cause != null && found.stream().anyMatch(cause::is)) {
+                recent.forget();
+            } else if (refused > 0 && use != MemoryBudget.Use.KEYS) { // that share has a problem of its own
                 found.add(ProblemCode.MEMORY_REFUSALS.of(
                         share, "the memory for " + share + " had no room " + refused + " times in five minutes"));
             }

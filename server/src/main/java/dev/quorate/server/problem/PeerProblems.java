@@ -23,6 +23,7 @@ public final class PeerProblems {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long DRIFT_MILLIS_MAX = 1000;
     private static final int SLOW_PROBES = 3;
+    private static final int BREAKS_MIN = 3;
     private static final Pattern TLS = Pattern.compile("x509: |tls: |(?i:fatal alert|\\bssl)");
     private static final Pattern MISMATCH =
             Pattern.compile("cluster ID mismatch|incompatible version|to field mismatch|failed to find local node");
@@ -30,6 +31,13 @@ public final class PeerProblems {
     private final Clock clock;
     private final long slowNanos;
     private final Map<Long, Link> links = new HashMap<>();
+    private final Map<Long, Breaks> breaks = new HashMap<>();
+
+    /** Lost connections to a peer since it last refused one, as it does while it restarts. */
+    private static final class Breaks {
+        final RecentCount recent = new RecentCount(1);
+        long lastNanos;
+    }
 
     private static final class Link {
         long seenNanos;
@@ -57,8 +65,21 @@ public final class PeerProblems {
         links.remove(id);
     }
 
+    /** Called when a stream to or from a peer was lost. Streams that end together count once. */
+    public synchronized void streamLost(long id) {
+        long now = clock.monotonicNanos();
+        Breaks lost = breaks.computeIfAbsent(id, first -> new Breaks());
+        if (lost.recent.count(false, now) == 0 || now - lost.lastNanos >= GRACE_NANOS) {
+            lost.recent.count(true, now);
+            lost.lastNanos = now;
+        }
+    }
+
     /** A rejection also causes failures that say less, such as a closed connection. They do not replace it at once. */
     public synchronized void connectFailed(long id, String reason) {
+        if (reason.contains("refused")) {
+            breaks.remove(id);
+        }
         Link link = link(id);
         link.failedNanos = link.error.isEmpty() ? link.seenNanos : link.failedNanos;
         if (codeOf(reason) != ProblemCode.MEMBERS_UNREACHABLE
@@ -85,16 +106,30 @@ public final class PeerProblems {
                 : MISMATCH.matcher(error).find() ? ProblemCode.MEMBERS_MISMATCH : ProblemCode.MEMBERS_UNREACHABLE;
     }
 
+    private static String nameOf(Membership membership, long id) {
+        Member peer = membership.member(id);
+        return peer == null || peer.name().isEmpty() ? Long.toHexString(id) : peer.name();
+    }
+
     /** Each cause reads as a sentence after the name of this member. */
     synchronized List<Problem> problems(Membership membership) {
         long now = clock.monotonicNanos();
         links.entrySet()
                 .removeIf(one -> now - one.getValue().seenNanos > FRESH_NANOS || membership.isRemoved(one.getKey()));
         List<Problem> found = new ArrayList<>();
+        breaks.values().removeIf(lost -> lost.recent.count(false, now) == 0);
+        breaks.forEach((id, lost) -> {
+            long count = lost.recent.count(false, now);
+            if (count >= BREAKS_MIN && !membership.isRemoved(id)) {
+                found.add(ProblemCode.MEMBERS_UNSTABLE.of(
+                        Long.toHexString(id),
+                        "lost the Raft stream with " + nameOf(membership, id) + " " + count + " times in a minute"));
+            }
+        });
         links.forEach((id, link) -> {
             Member peer = membership.member(id);
             String subject = Long.toHexString(id);
-            String name = peer == null || peer.name().isEmpty() ? subject : peer.name();
+            String name = nameOf(membership, id);
             if (!link.error.isEmpty() && now - link.failedNanos >= GRACE_NANOS) {
                 // Netty appends the address once more.
                 String urls = peer == null ? "" : " at " + String.join(", ", peer.peerUrls());

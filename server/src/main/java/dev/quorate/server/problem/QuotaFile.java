@@ -107,6 +107,7 @@ public final class QuotaFile {
 
     private void use(QuotaRules next, PrefixQuotas quotas, Metrics metrics) {
         rules.all().forEach(rule -> metrics.removeGauge(GAUGE, HELP, "line", "" + rule.line()));
+        new SharedSettings(metrics).showQuotaRules(rules.fingerprint(), next.fingerprint());
         rules = next;
         quotas.use(next);
         for (Rule rule : next.all()) {

@@ -29,6 +29,10 @@ final class RecentCount {
         return changes.isEmpty() ? 0 : total - changes.getFirst().before;
     }
 
+    void forget() {
+        changes.clear();
+    }
+
     /** Counts one event if it has happened, and returns the number of events. */
     long count(boolean happened, long nowNanos) {
         return update(total + (happened ? 1 : 0), nowNanos);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.problem;
 
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
@@ -8,15 +9,18 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.lease.Lessor;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.StoreReplacedException;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.runtime.Environment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Checks the quota, the key index memory and the volume of a member. Called by one thread at a time. */
 final class SpaceProblems {
@@ -26,7 +30,11 @@ final class SpaceProblems {
     /** Estimates take at most this part of the time. */
     private static final int ESTIMATE_PAUSE_FACTOR = 100;
 
+    private static final int UNUSED_LEASES_MIN = 5000;
+    private static final long LONG_TTL_SECONDS = 600;
+
     private final MemberState state;
+    private final Supplier<String> leaseSources;
     private final Environment environment;
     private final LongSupplier freeBytes;
     private final long reserve;
@@ -35,10 +43,17 @@ final class SpaceProblems {
     private volatile double deletedShare = Double.NaN;
     private volatile List<Long> estimated = List.of(); // revision and size of the store at that time
     private volatile long nextEstimateNanos;
+    private volatile Map<String, String> prefixes = Map.of(); // by problem code
     private List<Problem> last = List.of();
 
-    SpaceProblems(MemberState state, Environment environment, LongSupplier freeBytes, long reserve) {
+    SpaceProblems(
+            MemberState state,
+            Supplier<String> leaseSources,
+            Environment environment,
+            LongSupplier freeBytes,
+            long reserve) {
         this.state = state;
+        this.leaseSources = leaseSources;
         this.environment = environment;
         this.freeBytes = freeBytes;
         this.reserve = reserve;
@@ -66,28 +81,55 @@ final class SpaceProblems {
             estimateIfDue(List.of(store.revision(), used));
         }
         MemoryShare keys = environment.memory().share(MemoryBudget.Use.KEYS);
+        double memory = (double) keys.usedBytes() / keys.limitBytes();
+        boolean leased = 2L * state.lessor().size() * Lessor.LEASE_BYTES > keys.usedBytes();
         long revision = store.revision();
         List<Problem> found = new ArrayList<>(new StoreSpace(
                         size / quota,
                         used / quota,
-                        (double) keys.usedBytes() / keys.limitBytes(),
+                        leased ? Double.NaN : memory,
                         state.keyMemory().hasSupersededVersions() ? liveShare : 1,
                         size > StoreSpace.HISTORY_SHARE * quota ? deletedShare : Double.NaN,
                         revision,
                         revision - Math.max(1, store.compactRevision()),
                         store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)))
                 .problems());
-        if (state.keyMemory().problem().isPresent()) {
+        if (!leased && state.keyMemory().problem().isPresent()) {
             found.add(
                     0,
                     ProblemCode.MEMORY_KEYS.of(
                             "keys and leases fill their share of the memory, so new keys are refused"));
         }
+        if (!found.isEmpty()) {
+            estimateIfDue(List.of(revision, used));
+            found.replaceAll(one -> one.withDetails(prefixes.getOrDefault(one.code(), "")));
+        }
+        leases(leased ? memory : 0, found);
         long free = freeBytes.getAsLong();
         if (reserve > 0 ? free - engine.diskBytesNeeded() < reserve : free < FREE_BYTES_MIN) {
             found.add(ProblemCode.DISK_FULL.of("the disk is nearly full: " + (free >> 20) + " MiB of space are left"));
         }
         return found;
+    }
+
+    /** @param memory the share of the key index memory that is in use if leases take most of that, and otherwise 0 */
+    private void leases(double memory, List<Problem> found) {
+        int count = state.lessor().size();
+        boolean fill = memory > StoreSpace.MEMORY_SHARE;
+        long unused = fill || count >= UNUSED_LEASES_MIN ? state.lessor().estimateUnused(LONG_TTL_SECONDS) : 0;
+        if (fill || unused >= UNUSED_LEASES_MIN) {
+            String sources = leaseSources.get();
+            String cause = "clients hold " + count + " leases"
+                    + (unused > 0 ? ", of which about " + unused + " have no key and do not expire soon" : "")
+                    + (fill
+                            ? ", so " + Math.round(100 * memory) + " % of the memory for keys and leases is in use"
+                            : "");
+            found.add((fill ? ProblemCode.MEMORY_KEYS : ProblemCode.CLIENTS_LEASES)
+                    .of(cause)
+                    .withRemedy(ProblemCode.CLIENTS_LEASES.remedy()
+                            + (fill ? ". If all are needed, raise the heap size on all members" : ""))
+                    .withDetails(sources.isEmpty() ? "" : "the grants within two minutes were " + sources));
+        }
     }
 
     /** An estimate reads rows, so it runs in the background. */
@@ -107,8 +149,21 @@ final class SpaceProblems {
         try {
             double rowBytes = (double) state.engine().uncompressedSize();
             deletedShare = state.store().estimateDeletedBytes() / rowBytes;
-            liveShare = state.store().estimateLiveBytes() / rowBytes;
+            Prefixes bytes = new Prefixes();
+            Prefixes keys = new Prefixes();
+            liveShare = state.store().estimateLiveBytes((key, size) -> {
+                        bytes.add(key, size);
+                        keys.add(key, 1);
+                    })
+                    / rowBytes;
+            prefixes = Map.of(
+                    ProblemCode.QUOTA_KEYS.text(), bytes.describe("the bytes"),
+                    ProblemCode.MEMORY_KEYS.text(), keys.describe("the keys"),
+                    ProblemCode.HISTORY_LARGE.text(),
+                            Prefixes.ofHistory(state.store()).describe("the written bytes"));
             estimated = now;
+        } catch (EtcdException e) {
+            // A compaction has overtaken the sample, so the next poll takes another.
         } catch (StoreReplacedException e) {
             liveShare = Double.NaN;
         } finally {

@@ -7,6 +7,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.text.AddressText;
 import dev.quorate.server.runtime.FairQueue;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,7 +55,7 @@ final class LongReads {
                         .map(KeyRange::end)
                         .findFirst()
                         .orElse(Bytes.EMPTY);
-        Task task = new Task(new Lane(FairQueue.hostOf(address), end), read);
+        Task task = new Task(new Lane(AddressText.hostOf(address), end), read);
         Task dropped;
         boolean start;
         synchronized (this) {

@@ -116,10 +116,4 @@ public final class FairQueue<T> {
         forgetOne(address, source);
         return next;
     }
-
-    /** Returns a network address without its port, so that a client gains no turns by opening more connections. */
-    public static String hostOf(String address) {
-        int port = address.lastIndexOf(':');
-        return port < 0 ? address : address.substring(0, port);
-    }
 }

@@ -127,7 +127,10 @@ public final class AuthService implements Auth {
 
     @Override
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
-        return logins.logIn(access.address(), Bytes.utf8(name), Bytes.utf8(password));
+        Bytes user = Bytes.utf8(name);
+        CompletableFuture<AuthenticateResponse> login = logins.logIn(access.address(), user, Bytes.utf8(password));
+        var unused = login.whenComplete((response, failure) -> access.countLogin(user, failure));
+        return login;
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.service;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
@@ -9,6 +10,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.access.Access;
 import dev.quorate.watch.HubStream;
 import dev.quorate.watch.WatchHub;
@@ -24,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implements Watches {
     @Override
     public WatchStream open(Runnable onAvailable) {
-        return new CheckedStream(hub.open(onAvailable), access, faults);
+        return new CheckedStream(hub.open(onAvailable, access.caller()), access, faults);
     }
 
     private record CheckedStream(HubStream stream, Access access, FaultHandler faults) implements WatchStream {
+        /** Begins the reason of a rejection in {@link #create}, which counts it with its key. */
+        private static final String RPC_ERROR = "rpc error: code = ";
+
         @Override
         public void create(WatchCreateRequest request) {
             if (access.isOpen() || request.startRevision() < 0) { // the hub refuses a negative revision
@@ -45,6 +50,7 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
                                     stream.create(request);
                                 } else {
                                     access.auditDeniedWatch(range, failure);
+                                    access.countRejection(FailureText.of(EtcdException.causeOf(failure)), range.key());
                                     stream.reject(reasonOf(EtcdException.causeOf(failure)));
                                 }
                             })
@@ -55,13 +61,13 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
         private static String reasonOf(Throwable failure) {
             if (failure instanceof EtcdException known) {
                 if (known.is(EtcdError.INVALID_AUTH_TOKEN)) {
-                    return "rpc error: code = Unauthenticated desc = " + EtcdError.INVALID_AUTH_TOKEN.text();
+                    return RPC_ERROR + "Unauthenticated desc = " + EtcdError.INVALID_AUTH_TOKEN.text();
                 }
                 if (known.is(EtcdError.AUTH_OLD_REVISION) || known.is(EtcdError.USER_EMPTY)) {
-                    return "rpc error: code = InvalidArgument desc = " + known.getMessage();
+                    return RPC_ERROR + "InvalidArgument desc = " + known.getMessage();
                 }
             }
-            return "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
+            return RPC_ERROR + "PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
         }
 
         @Override
@@ -76,7 +82,15 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
 
         @Override
         public @Nullable WatchResponse poll() {
-            return stream.poll();
+            WatchResponse response = stream.poll();
+            if (response != null
+                    && response.canceled()
+                    && !response.cancelReason().startsWith(RPC_ERROR)) {
+                boolean compacted = response.compactRevision() != 0
+                        && response.cancelReason().isEmpty();
+                access.countRejection(compacted ? EtcdError.COMPACTED.text() : response.cancelReason(), Bytes.EMPTY);
+            }
+            return response;
         }
 
         @Override

@@ -4,6 +4,9 @@ package dev.quorate.server.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
@@ -14,6 +17,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.runtime.RetriedWork;
+import dev.quorate.watch.WatchHub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +105,54 @@ class ProblemsTest {
         assertThat(syncs.problems()).singleElement().matches(ProblemCode.DISK_SLOW::is);
         seconds = 301;
         assertThat(syncs.problems()).isEmpty();
+    }
+
+    @Test
+    void reportsAConnectionThatKeepsBreakingButNotAPeerThatRestarts() {
+        Membership none = Membership.restore(new MapStorageEngine(Buckets.ALL));
+        PeerProblems peers = new PeerProblems(clock, 1000);
+        for (; seconds < 15; seconds += 5) {
+            assertThat(peers.problems(none)).isEmpty();
+            for (long id : new long[] {10, 10, 10, 11}) {
+                peers.streamLost(id);
+                peers.reset(id);
+            }
+            peers.connectFailed(11, "Connection refused");
+            peers.reset(11);
+        }
+        assertThat(peers.problems(none))
+                .containsExactly(
+                        ProblemCode.MEMBERS_UNSTABLE.of("a", "lost the Raft stream with a 3 times in a minute"));
+        seconds += 60;
+        assertThat(peers.problems(none)).isEmpty();
+    }
+
+    @Test
+    void reportsAWatchStreamThatFallsBehindButNotOneThatCatchesUp() {
+        WatcherProblems watchers = new WatcherProblems(Caller::address);
+        List<Problem> found = List.of();
+        for (; seconds <= 10; seconds++) {
+            assertThat(found).isEmpty();
+            found = watchers.problems(
+                    List.of(
+                            new WatchHub.Usage(1, Caller.client("", "", "a"), 1, Bytes.utf8("/a"), 900 - seconds),
+                            new WatchHub.Usage(2, Caller.client("", "", "b"), 1, Bytes.utf8("/b"), 100 + seconds)),
+                    new MemoryShare(1 << 20),
+                    clock.monotonicNanos());
+        }
+        assertThat(found).extracting(Problem::details).containsExactly("the slowest is from b, which watches \"/b\"");
+    }
+
+    @Test
+    void namesTheLongestPrefixesThatHaveMuchOfTheWeight() {
+        Prefixes prefixes = new Prefixes();
+        for (int i = 0; i < 60; i++) {
+            prefixes.add(Bytes.utf8("/registry/events/" + i + "/e"), 1);
+        }
+        prefixes.add(Bytes.utf8("/hot"), 30);
+        prefixes.add(Bytes.utf8("/registry/pods/p"), 10);
+        assertThat(prefixes.describe("it"))
+                .isEqualTo("\"/registry/events/\" has about 60 % of it, \"/hot\" has about 30 % of it");
     }
 
     @Test

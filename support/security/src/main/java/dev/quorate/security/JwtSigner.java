@@ -2,11 +2,14 @@
 package dev.quorate.security;
 
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.security.TokenSigner;
+import java.security.PublicKey;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.zip.CRC32;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -40,6 +43,17 @@ final class JwtSigner implements TokenSigner {
     JwtSigner(JwtOptions options) {
         this.options = options;
         constraints = new AlgorithmConstraints(ConstraintType.PERMIT, options.algorithm());
+    }
+
+    /** A shared secret may be guessable, so not even its hash is shown. */
+    @Override
+    public String describe() {
+        CRC32 checksum = new CRC32();
+        if (options.keys().verifying() instanceof PublicKey key) {
+            checksum.update(key.getEncoded());
+        }
+        return ",sign-method=" + options.algorithm() + ",ttl=" + DurationText.format(options.ttl())
+                + (checksum.getValue() == 0 ? "" : " with the signing key " + Long.toHexString(checksum.getValue()));
     }
 
     @Override

@@ -300,10 +300,6 @@ class DoctorTest extends EmbeddedNodes {
                 "peer-cert-file=" + peer.cert(),
                 "peer-key-file=" + peer.key(),
                 "peer-trusted-ca-file=" + peerCa);
-        Doctor forgotten = Doctor.at(url, "--cacert=" + ca, "--cert=" + stranger.cert(), "--key=" + stranger.key());
-        for (int i = 0; i < 20; i++) { // the member may close the connection while the client writes
-            Doctor.assertHas(forgotten.run(60), "[certificates] " + url + ": .*fatal alert: .*certificate");
-        }
         TestCertificate client = former.issue("client", certificate("client", 100));
         Doctor doctor = Doctor.at(url, "--cacert=" + ca, "--cert=" + client.cert(), "--key=" + client.key());
         doctor.finds();
@@ -319,6 +315,12 @@ class DoctorTest extends EmbeddedNodes {
         doctor.finds("[certificates] m1: peers that trust " + peerCa + " refuse .*unknown authority");
         next.issue("peer", certificate("peer", 100));
         doctor.finds();
+
+        Doctor forgotten = Doctor.at(url, "--cacert=" + ca, "--cert=" + stranger.cert(), "--key=" + stranger.key());
+        for (int i = 0; i < 20; i++) { // the member may close the connection while the client writes
+            Doctor.assertHas(forgotten.run(60), "[certificates] " + url + ": .*fatal alert: .*certificate");
+        }
+        doctor.finds("[clients] m1: .* connections were rejected in the TLS handshake: \\d+ from 127.0.0.1");
 
         Files.copy(stranger.key(), server.key(), StandardCopyOption.REPLACE_EXISTING);
         doctor.finds("[certificates] " + url + ": .*handshake_failure");

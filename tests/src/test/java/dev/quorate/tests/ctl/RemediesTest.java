@@ -174,7 +174,8 @@ class RemediesTest extends EmbeddedNodes {
         cluster(new Node("storage=bbolt"), new Node("storage=bbolt", QUOTA));
         fill(i -> "key" + i);
         assertThat(written).hasSizeLessThan(80);
-        Doctor.at(node(1).url).finds("[alarms] m2: .*mostly with current keys");
+        Doctor.at(node(1).url)
+                .finds("[settings] m1, m2: --quota-backend-bytes differs", "[alarms] m2: .*mostly with current keys");
     }
 
     @Test

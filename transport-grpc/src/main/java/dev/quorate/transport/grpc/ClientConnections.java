@@ -2,9 +2,14 @@
 package dev.quorate.transport.grpc;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.AddressText;
+import dev.quorate.api.transport.ClientEvents;
 import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.buffer.Unpooled;
@@ -21,8 +26,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +86,7 @@ final class ClientConnections {
     private final Set<Entry> all = new LinkedHashSet<>();
     private final Set<Entry> silent = new LinkedHashSet<>();
     private final ChannelGroup served = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    volatile ClientEvents events = ClientEvents.NONE;
     private volatile boolean draining;
     private boolean lacksDescriptors;
     private boolean lacksMemory;
@@ -134,7 +142,18 @@ final class ClientConnections {
             found.add(ProblemCode.CONNECTIONS_MEMORY.of(
                     all.size() + " connections use up their memory, so new ones wait"));
         }
+        found.replaceAll(one -> one.withDetails(busiestHost()));
         return found;
+    }
+
+    private String busiestHost() {
+        Map<String, Integer> hosts = new HashMap<>();
+        all.forEach(entry ->
+                hosts.merge(AddressText.hostOf(AddressText.of(entry.channel.remoteAddress())), 1, Integer::sum));
+        return hosts.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(host -> host.getValue() + " are from " + host.getKey())
+                .orElse("");
     }
 
     /** Takes the memory of a connection, and returns whether there is room. */
@@ -309,6 +328,12 @@ final class ClientConnections {
 
         Channel channel() {
             return channel;
+        }
+
+        /** Called for a message that gRPC rejects for its size, before any call sees it. */
+        void tooLarge() {
+            Caller caller = Caller.client("", "", AddressText.of(channel.remoteAddress()));
+            events.rejected(caller, EtcdError.REQUEST_TOO_LARGE.text(), Bytes.EMPTY);
         }
 
         /** Called with 1 when a call starts, and with -1 when it ends. */

@@ -100,6 +100,7 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
     private long heldBytes;
 
     private long reservedBytes;
+    private boolean tooLarge;
     private boolean roomRequested;
 
     /** Frames that wait for room for {@link #wantedBytes} of their message; null while there is room. */
@@ -268,6 +269,10 @@ final class InboundCall extends RequestMemory.Reservation implements CallStream.
 
     /** Reserves what the client can send at once, and queues for the rest. Returns whether there is room to wait. */
     private boolean prepareForLargeMessage() {
+        if (prefixBytes == PREFIX_BYTES && messageBytes > calls.messageBytesMax() && !tooLarge) {
+            tooLarge = true;
+            calls.connection().tooLarge();
+        }
         if (roomRequested
                 || waiting != null
                 || prefixBytes < PREFIX_BYTES

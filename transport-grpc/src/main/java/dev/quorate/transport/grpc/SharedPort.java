@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc;
 import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.transport.ClientEvents;
 import dev.quorate.log.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
 import dev.quorate.transport.grpc.call.ConnectionCaller;
@@ -182,6 +183,10 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                     .addKeyValue("remote-addr", AddressText.of(context.channel().remoteAddress()))
                     .addKeyValue("error", FailureText.of(cause))
                     .log("rejected connection on client endpoint");
+            if (!FailureText.isClosedConnection(cause)) {
+                connections.events.disconnected(
+                        AddressText.of(context.channel().remoteAddress()), FailureText.of(cause));
+            }
             context.close();
         }
 
@@ -279,7 +284,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                     .addAfter(
                             context.name(),
                             null,
-                            new PingAckDelay(new PingedConnection(http2, calls), limits.pingMinNanos()));
+                            new PingAckDelay(
+                                    new PingedConnection(http2, calls, connections.events), limits.pingMinNanos()));
             context.pipeline().addAfter(context.name(), null, new WriteTurns());
             events.forEach(event -> context.fireUserEventTriggered(ConnectionCaller.attach(caller, event)));
             context.pipeline().remove(this);
@@ -302,7 +308,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         }
     }
 
-    private record PingedConnection(GrpcHttp2ConnectionHandler http2, InboundCalls calls)
+    private record PingedConnection(GrpcHttp2ConnectionHandler http2, InboundCalls calls, ClientEvents events)
             implements PingAckDelay.Connection {
         @Override
         public boolean hasCalls() {
@@ -314,11 +320,12 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
             if (calls.hasServedPages()) {
                 return; // browsers and reverse proxies do not know the rule of gRPC
             }
+            events.disconnected(AddressText.of(context.channel().remoteAddress()), ClientEvents.TOO_MANY_PINGS);
             http2.goAway(
                     context.pipeline().context(http2),
                     http2.connection().remote().lastStreamCreated(),
                     Http2Error.ENHANCE_YOUR_CALM.code(),
-                    ByteBufUtil.writeAscii(context.alloc(), "too_many_pings"),
+                    ByteBufUtil.writeAscii(context.alloc(), ClientEvents.TOO_MANY_PINGS),
                     context.newPromise());
             context.flush();
             context.close();

@@ -4,17 +4,22 @@ package dev.quorate.wire.rpc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.message.RequestText;
 import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.LeaseMethods;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.api.transport.CallMonitoring;
+import dev.quorate.api.transport.ClientEvents;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -38,6 +43,11 @@ public final class CallStats {
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
+    private static final int LIST_BYTES = 1 << 20;
+    private static final int HUGE_LIST_BYTES = 8 << 20;
+    private static final int LIST_KEYS = 5000;
+
+    private final ClientEvents clients;
     private final Clock clock;
     private final long expectedNanos;
 
@@ -47,6 +57,7 @@ public final class CallStats {
      * @param monitoring the limit for fast calls
      */
     public CallStats(CallMonitoring monitoring) {
+        clients = monitoring.clients();
         clock = monitoring.clock();
         expectedNanos = monitoring.slowCall().toNanos();
     }
@@ -68,6 +79,51 @@ public final class CallStats {
      */
     public boolean isSlow(long startNanos) {
         return clock.monotonicNanos() - startNanos > expectedNanos;
+    }
+
+    /** Reports a failed call. Those of administration are left out, since tools try them to learn what they may do. */
+    public void failed(String rpc, Caller caller, Bytes request, String error) {
+        if (rpc.startsWith("etcdserverpb.KV/")) {
+            clients.rejected(caller, error, firstKey(rpc, request));
+        } else if (rpc.equals(LeaseMethods.GRANT.name())) {
+            clients.rejected(caller, error, Bytes.EMPTY);
+        }
+    }
+
+    /** Reports a read that is huge, or that is slow and has read a large range at once. Cheap for other calls. */
+    public void answered(String rpc, Caller caller, boolean slow, Bytes request, @Nullable Object response, int bytes) {
+        boolean expensive =
+                bytes >= HUGE_LIST_BYTES && (response instanceof RangeResponse || response instanceof TxnResponse);
+        if (slow && response instanceof RangeResponse range && (bytes >= LIST_BYTES || range.count() >= LIST_KEYS)) {
+            RangeRequest read = KvMethods.RANGE.request().decode(request);
+            boolean whole = read.limit() == 0 || read.sortTarget() != SortTarget.KEY;
+            expensive |= whole && !read.countOnly() && !read.range().isSingle();
+        }
+        if (expensive) {
+            clients.listed(caller, firstKey(rpc, request), bytes);
+        }
+    }
+
+    /** Returns the first key of a request without decoding the rest, which may be large or malformed. */
+    private static Bytes firstKey(String rpc, Bytes request) {
+        try {
+            ProtoReader reader = new ProtoReader(request);
+            int keyField = 1;
+            if (rpc.equals(KvMethods.TXN.name()) && reader.next()) {
+                keyField = reader.field() == 1 ? 3 : 1; // a compare, or else an operation around its request
+                reader = reader.message();
+                reader = keyField == 1 && reader.next() ? reader.message() : reader;
+            }
+            while (reader.next()) {
+                if (reader.field() == keyField && reader.isBytes()) {
+                    return reader.bytes();
+                }
+                reader.skip();
+            }
+            return Bytes.EMPTY;
+        } catch (MalformedProtoException e) {
+            return Bytes.EMPTY;
+        }
     }
 
     /**

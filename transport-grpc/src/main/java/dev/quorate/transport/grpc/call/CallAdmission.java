@@ -70,7 +70,11 @@ final class CallAdmission {
      * <p>Without a token the caller is the same for all calls of a connection, so it is built only once.
      */
     Services servicesFor(ServerCall<?, ?> call, Metadata headers) {
-        return services.as(callerOf(call, headers));
+        return servicesFor(callerOf(call, headers));
+    }
+
+    Services servicesFor(Caller caller) {
+        return services.as(caller);
     }
 
     /** Returns the services with the permissions of the caller, for a call that has several requests. */
@@ -78,7 +82,7 @@ final class CallAdmission {
         return services.asStream(callerOf(call, headers));
     }
 
-    private static Caller callerOf(ServerCall<?, ?> call, Metadata headers) {
+    static Caller callerOf(ServerCall<?, ?> call, Metadata headers) {
         Caller connection = ConnectionCaller.of(call.getAttributes());
         String token = token(headers);
         // A gateway uses its own certificate, which does not identify the user of the request.

@@ -15,20 +15,20 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class CallLog {
     private static final Logger LOG = Logs.of(CallLog.class);
 
-    private final CallStats stats;
+    final CallStats stats;
 
     CallLog(CallMonitoring monitoring) {
         stats = new CallStats(monitoring);
     }
 
-    /** Returns the time at which a call starts, for {@link #isDue}. */
+    /** Returns the time at which a call starts. */
     long now() {
         return stats.now();
     }
 
-    /** Returns whether a call has to be logged. The only other method that fast calls use. */
-    boolean isDue(long startNanos) {
-        return stats.isSlow(startNanos) || LOG.isDebugEnabled();
+    /** Returns whether a call has to be logged. */
+    boolean isDue(boolean slow) {
+        return slow || LOG.isDebugEnabled();
     }
 
     /**

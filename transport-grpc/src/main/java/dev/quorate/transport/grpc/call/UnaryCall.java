@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.call;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
@@ -53,7 +54,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         @Override
         public ServerCall.Listener<Bytes> startCall(ServerCall<Bytes, Bytes> call, Metadata headers) {
             call.request(2);
-            return new UnaryCall<>(this, call, admission.refusal(rpc, headers), admission.servicesFor(call, headers));
+            return new UnaryCall<>(this, call, admission.refusal(rpc, headers), CallAdmission.callerOf(call, headers));
         }
 
         CompletableFuture<A> serve(Services services, Bytes request, ResponseMemory memory) {
@@ -73,6 +74,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     private final ServerCall<Bytes, Bytes> call;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
     private final @Nullable Status refusal;
+    private final Caller caller;
     private final Services services;
     private final CallStream stream;
     private final ResponseMemory memory;
@@ -85,11 +87,12 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     private @Nullable A response;
     private @Nullable Throwable failure;
 
-    private UnaryCall(Method<A> method, ServerCall<Bytes, Bytes> call, @Nullable Status refusal, Services services) {
+    private UnaryCall(Method<A> method, ServerCall<Bytes, Bytes> call, @Nullable Status refusal, Caller caller) {
         this.method = method;
         this.call = call;
         this.refusal = refusal;
-        this.services = services;
+        this.caller = caller;
+        this.services = method.admission().servicesFor(caller);
         this.stream = CallStream.ofStarting();
         this.memory = method.admission().openResponse();
     }
@@ -118,7 +121,7 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
         served = true;
         Status refused = refusal != null ? refusal : method.admission().refusal(message);
         if (refused != null) {
-            call.close(refused, new Metadata());
+            close(refused, message);
             return;
         }
         request = message;
@@ -175,12 +178,18 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     private void fail(@Nullable Throwable problem) {
+        Bytes message = request;
         maybeLog(0);
         forgetResponse();
         memory.close();
         if (problem != null && !call.isCancelled()) {
-            call.close(Failures.statusOf(problem), new Metadata());
+            close(Failures.statusOf(problem), message);
         }
+    }
+
+    private void close(Status status, Bytes message) {
+        method.log().stats.failed(method.rpc().name(), caller, message, String.valueOf(status.getDescription()));
+        call.close(status, new Metadata());
     }
 
     /** The call lives until the client has read its response, and must not hold that twice. */
@@ -206,7 +215,9 @@ final class UnaryCall<A> extends ServerCall.Listener<Bytes>
     }
 
     private void maybeLog(int responseBytes) {
-        if (method.log().isDue(startNanos)) {
+        boolean slow = method.log().stats.isSlow(startNanos);
+        method.log().stats.answered(method.rpc().name(), caller, slow, request, response, responseBytes);
+        if (method.log().isDue(slow)) {
             method.log().log(call, startNanos, request, response, responseBytes);
         }
     }

@@ -232,6 +232,8 @@ final class GatewayCall {
     private Bytes decode(Bytes value) {
         Bytes message = value.isEmpty() ? Bytes.EMPTY : RequestDecoder.decode(method.request(), value);
         if (message.length() > settings.messageBytesMax()) {
+            new CallStats(settings.monitoring())
+                    .failed(method.rpc().name(), caller(), message, EtcdError.REQUEST_TOO_LARGE.text());
             throw GatewayStatus.tooLarge(message.length(), settings.messageBytesMax());
         }
         return message;
@@ -254,11 +256,16 @@ final class GatewayCall {
         return response.thenApplyAsync(result -> rpc.encode(result, memory), settings.loop())
                 .whenComplete((encoded, failure) -> {
                     boolean slow = stats.isSlow(startNanos);
+                    A result = failure == null ? response.join() : null;
+                    int bytes = failure == null ? (int) encoded.lengthBytes() : 0;
+                    if (failure != null) {
+                        stats.failed(rpc.name(), caller(), message, FailureText.of(EtcdException.causeOf(failure)));
+                    } else if (slow || bytes > SHORT_BYTES) {
+                        stats.answered(rpc.name(), caller(), slow, message, result, bytes);
+                    }
                     if (slow || LOG.isDebugEnabled()) {
                         LoggingEventBuilder line = slow ? LOG.atWarn() : LOG.atDebug();
                         String remote = request.caller().address();
-                        A result = failure == null ? response.join() : null;
-                        int bytes = failure == null ? (int) encoded.lengthBytes() : 0;
                         Map<String, Object> values =
                                 stats.describe(rpc.name(), remote, startNanos, message, result, bytes);
                         for (Map.Entry<String, Object> value : values.entrySet()) {
