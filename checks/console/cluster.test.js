@@ -1,5 +1,8 @@
 // The view of the cluster.
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { base64, openConsole, screenshot, startCluster, startMember, until } from './harness.js';
 
@@ -107,20 +110,55 @@ test('the view of the cluster', async (t) => {
   });
 });
 
-test('shows that keys fill their share of the memory, until they are compacted', async (t) => {
-  const member = await startMember(t, ['--memory-budget-bytes=33554432']);
+test('the limits of one member', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-console-'));
+  t.after(() => rm(folder, { recursive: true }));
+  await writeFile(join(folder, 'quotas'), 'reject each-child /app/ keys=2\nwarn prefix /logs/ bytes=1KiB\nend\n');
+  const member = await startMember(t, ['--memory-budget-bytes=33554432', `--prefix-quota-file=${join(folder, 'quotas')}`]);
+  await Promise.all(['/app/<b>/1', '/app/<b>/2', '/logs/1'].map((key) => member.put(key, 'abc')));
   const page = await openConsole(t, member, '#/cluster');
-  const problem = page.getByRole('alert').filter({ hasText: /share of the memory.*raise the heap size/ });
-  await page.getByRole('group', { name: 'Memory of keys' }).getByText(/B of 6\.4 MiB/).waitFor();
-  assert.equal(await problem.count(), 0);
 
-  await assert.rejects(async () => {
-    for (let i = 0; i < 200; i++) await member.put(`long${i}`.padEnd(20000, 'k'), '');
-  }, /database space exceeded/);
-  await problem.waitFor();
+  await t.test('shows the usage of the prefix quotas', async () => {
+    const cells = (prefix) => page.getByRole('region', { name: 'Prefix quotas' }).getByRole('row').filter({ hasText: prefix }).getByRole('cell').allTextContents();
+    await until('a full child', async () => (await cells('/app/')).join() === '/app/<b>/,2 of 2,26 B,reject');
+    await until('a prefix', async () => (await cells('/logs/')).join() === '/logs/,1,10 B of 1.0 KiB,warn');
+    await screenshot(page, 'cluster-quotas');
+  });
 
-  await member.call('/v3/kv/deleterange', { key: base64('l'), range_end: base64('m') });
-  const { header } = await member.call('/v3/maintenance/status');
-  await member.call('/v3/kv/compaction', { revision: header.revision, physical: true });
-  await problem.waitFor({ state: 'detached' });
+  await t.test('shows that keys fill their share of the memory, until they are compacted', async () => {
+    const problem = page.getByRole('alert').filter({ hasText: /share of the memory.*raise the heap size/ });
+    await page.getByRole('group', { name: 'Memory of keys' }).getByText(/B of 6\.4 MiB/).waitFor();
+    assert.equal(await problem.count(), 0);
+
+    await assert.rejects(async () => {
+      for (let i = 0; i < 200; i++) await member.put(`long${i}`.padEnd(20000, 'k'), '');
+    }, /database space exceeded/);
+    await problem.waitFor();
+
+    await member.call('/v3/kv/deleterange', { key: base64('l'), range_end: base64('m') });
+    const { header } = await member.call('/v3/maintenance/status');
+    await member.call('/v3/kv/compaction', { revision: header.revision, physical: true });
+    await problem.waitFor({ state: 'detached' });
+  });
+
+  await t.test('shows prefixes only to root', async () => {
+    for (const name of ['root', 'ada']) await member.call('/v3/auth/user/add', { name, password: 'right' });
+    await member.call('/v3/auth/user/grant', { user: 'root', role: 'root' });
+    await member.call('/v3/auth/enable');
+    async function logIn(name) {
+      await page.reload();
+      await page.getByLabel('User', { exact: true }).fill(name);
+      await page.getByLabel('Password').fill('right');
+      await page.keyboard.press('Enter');
+    }
+    const full = page.getByRole('alert').filter({ hasText: 'quota.prefix' });
+    await logIn('root');
+    await full.filter({ hasText: '/app/<b>/' }).waitFor();
+    await page.getByRole('region', { name: 'Prefix quotas' }).waitFor();
+
+    await page.evaluate(() => sessionStorage.clear());
+    await Promise.all([page.waitForResponse((one) => one.url().endsWith('/quotas') && one.status() === 403), logIn('ada')]);
+    await full.waitFor();
+    assert.doesNotMatch(await page.locator('main').textContent(), /\/app\/|Cannot/);
+  });
 });

@@ -6,6 +6,7 @@ import { readMetrics, select, traffic } from "./metrics.js";
 import { failure, hex, note, number, section, table, update } from "./parts.js";
 import { plot } from "./plot.js";
 import { problemList, reportCells } from "./problems.js";
+import { quotas } from "./quotas.js";
 
 /** @typedef {import('./metrics.js').Metrics} Metrics */
 /** @typedef {import('./problems.js').Report} Report */
@@ -88,7 +89,7 @@ function memberTable(status, members, metrics, reports) {
 export function show(root, signal) {
   const [source, failures, found, list] = [note("Loading…"), h("div", {}), h("div", {}), h("div", {})];
   const [cards, plots] = [h("div", { class: "cards" }), h("div", { class: "plots" })];
-  root.append(h("h1", {}, "Cluster"), source, failures, section("Problems", found), cards, section("Members", list),
+  root.append(h("h1", {}, "Cluster"), source, failures, section("Problems", found), cards, section("Members", list), quotas(signal),
     h("h2", {}, "Requests to this member"), plots, note("Reads of keys, and writes to the log, from their arrival until the "
       + "result is known. The percentile is rounded up to a power of two, at least 1 ms and at most 8 s."));
   const addRates = plot(plots, "Requests per second", ["Reads", "Writes", "Failed"], signal);
