@@ -225,8 +225,8 @@ public final class PrefixUsage {
         }
         changeNumber++;
         for (Limit limit : limits) {
-            Account account = open(limit.prefix());
-            if (change.main() <= account.since || account.lastChange == changeNumber) {
+            Account account = put ? open(limit.prefix()) : accounts.get(limit.prefix());
+            if (account == null || change.main() <= account.since || account.lastChange == changeNumber) {
                 continue;
             }
             account.lastChange = changeNumber;
@@ -331,9 +331,9 @@ public final class PrefixUsage {
     }
 
     /** Returns whether {@link #usage} needs no storage. */
-    boolean isCounted(Bytes prefix) {
+    boolean isKnown(Bytes prefix) {
         Account account = accounts.get(prefix);
-        return account != null && account.counted;
+        return account != null && (account.counted || account.keys > bounds.pageKeys());
     }
 
     /** Returns an upper bound of a usage. Does not read storage. */

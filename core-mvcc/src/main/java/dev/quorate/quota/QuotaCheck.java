@@ -94,7 +94,7 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
     public boolean isShort(RequestOp request) {
         return flatten(request, new ArrayList<>()).stream().allMatch(op -> {
             if (op instanceof PutRequest put) {
-                return usage.rules().limitsOf(put.key()).stream().allMatch(limit -> usage.isCounted(limit.prefix()));
+                return usage.rules().limitsOf(put.key()).stream().allMatch(limit -> usage.isKnown(limit.prefix()));
             }
             return op instanceof TxnRequest txn
                     ? txn.compares().stream().allMatch(one -> one.range().isSingle())
