@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.quota;
 
+import java.util.Objects;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
@@ -209,6 +210,7 @@ public final class PrefixUsage {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
     private void apply(Change change, @Nullable Map<Bytes, Integer> earlier, boolean large) {
         List<Limit> limits = rules.limitsOf(change.key());
         if (limits.isEmpty()) {
@@ -315,7 +317,7 @@ public final class PrefixUsage {
         }
         Bytes parent = searches.keySet().iterator().next();
         KeyRange rest =
-                new KeyRange(searches.remove(parent), KeyRange.prefix(parent).end());
+                new KeyRange(Objects.requireNonNull(searches.remove(parent)), KeyRange.prefix(parent).end());
         for (Stored key : sizes.list(rest, sizes.store().revision(), bounds.pageKeys() / 10 + 1)) {
             Bytes child = QuotaRules.childOf(parent, key.key());
             if (child != null) {

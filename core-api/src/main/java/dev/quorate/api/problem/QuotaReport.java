@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.problem;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
@@ -21,7 +22,7 @@ public record QuotaReport(String fingerprint, List<Rule> rules, List<Usage> usag
     /** Returns whether a prefix quota has rejected a write. */
     public static boolean isExceeded(EtcdException failure) {
         return failure.code() == StatusCode.FAILED_PRECONDITION
-                && failure.toString().contains(EXCEEDED);
+                && FailureText.of(failure).startsWith(EXCEEDED);
     }
 
     /**
