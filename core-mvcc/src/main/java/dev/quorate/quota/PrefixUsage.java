@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.quota;
 
-import java.util.Objects;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
@@ -23,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -316,8 +316,9 @@ public final class PrefixUsage {
             return false;
         }
         Bytes parent = searches.keySet().iterator().next();
-        KeyRange rest =
-                new KeyRange(Objects.requireNonNull(searches.remove(parent)), KeyRange.prefix(parent).end());
+        KeyRange rest = new KeyRange(
+                Objects.requireNonNull(searches.remove(parent)),
+                KeyRange.prefix(parent).end());
         for (Stored key : sizes.list(rest, sizes.store().revision(), bounds.pageKeys() / 10 + 1)) {
             Bytes child = QuotaRules.childOf(parent, key.key());
             if (child != null) {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.problem;
 
-import dev.quorate.api.text.FailureText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
 import java.util.HexFormat;
 import java.util.List;
 import org.apiguardian.api.API;

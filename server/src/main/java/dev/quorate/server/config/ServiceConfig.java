@@ -56,7 +56,12 @@ public record ServiceConfig(
         this(quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, 0);
     }
 
-    /** Creates settings without prefix quotas. */
+    /**
+     * Creates settings without prefix quotas.
+     *
+     * @deprecated use {@link #DEFAULTS} and the {@code with} methods
+     */
+    @Deprecated
     public ServiceConfig(
             long quotaBytes,
             int requestBytesMax,

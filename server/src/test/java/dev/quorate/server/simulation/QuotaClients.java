@@ -106,10 +106,9 @@ final class QuotaClients {
             RequestOp second = world.dice(2) == 0 ? put(other) : DeleteRangeRequest.of(KeyRange.single(other));
             Compare absent = Compare.number(key(prefix), CompareTarget.VERSION, CompareResult.EQUAL, 0);
             List<RequestOp> success = key.equals(other) ? List.of(inner) : List.of(inner, second);
-            send(
-                    process,
-                    prefix,
-                    new TxnRequest(List.of(absent), success, world.dice(2) == 0 ? List.of() : List.of(put(other))));
+            List<RequestOp> failure = world.dice(2) == 0 ? List.of() : List.of(put(other));
+            boolean swap = world.dice(2) == 0;
+            send(process, prefix, new TxnRequest(List.of(absent), swap ? failure : success, swap ? success : failure));
         }
     }
 
