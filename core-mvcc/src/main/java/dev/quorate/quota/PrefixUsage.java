@@ -47,6 +47,9 @@ public final class PrefixUsage {
     private static final int RECENT_REVISIONS = 1 << 18;
     private static final int SIZE_BITS = 24;
 
+    /** Most bytes that the apply thread reads for the deletions of a revision. */
+    private static final int DELETED_BYTES_MAX = 16 << 20;
+
     private final KeySizes sizes;
     private final Bounds bounds;
     private final Map<Bytes, Account> accounts = new ConcurrentHashMap<>();
@@ -201,8 +204,10 @@ public final class PrefixUsage {
                 List<Change> changes = revision.changes();
                 // Nested transactions can change a key twice in one revision.
                 Map<Bytes, Integer> earlier = changes.size() > 1 ? new HashMap<>() : null;
+                boolean large = changes.size() > bounds.pageKeys()
+                        || (long) changes.size() * sizes.store().recordBytesMax() > DELETED_BYTES_MAX;
                 for (Change change : changes) {
-                    apply(change, earlier, changes.size() > bounds.pageKeys());
+                    apply(change, earlier, large);
                 }
                 appliedRevision = revision.revision();
             }

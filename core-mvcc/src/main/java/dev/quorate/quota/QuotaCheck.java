@@ -121,10 +121,8 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
     }
 
     private static Optional<Rejection> reject(Usage used, String limit, long added) {
-        String prefix = used.text(); // a gRPC trailer has little room
-        String text = QuotaReport.EXCEEDED + (prefix.length() > 512 ? prefix.substring(0, 512) + "..." : prefix)
-                + " is limited to " + limit + ", and the write would add " + added
-                + "; delete keys under that prefix, or raise its limit";
+        String text = QuotaReport.EXCEEDED + used.text() + " is limited to " + limit + ", and the write would add "
+                + added + "; delete keys under that prefix, or raise its limit";
         return Optional.of(new Rejection(used, new EtcdException(StatusCode.FAILED_PRECONDITION, text).unprocessed()));
     }
 

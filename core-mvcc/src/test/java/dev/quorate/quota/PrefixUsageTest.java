@@ -200,6 +200,20 @@ class PrefixUsageTest {
     }
 
     @Test
+    void readsNothingOnTheApplyThreadForTheDeletionOfAFewLargeValues() {
+        write(() -> IntStream.range(0, PAGE_KEYS).forEach(i -> put(Bytes.utf8("/a/" + i), 5 << 20)));
+        usage.use(RulesParserTest.parse("reject prefix /a/ bytes=1GiB\nend"));
+        countAll();
+        reads = 0;
+
+        write(() -> writer.deleteRange(DeleteRangeRequest.of(KeyRange.prefix(Bytes.utf8("/a/")))));
+
+        assertThat(reads).isZero();
+        countAll();
+        assertThat(usage.fullest()).map(Usage::bytes).containsExactly(0L);
+    }
+
+    @Test
     void keepsTheCountWhenALimitChanges() {
         write(() -> put(Bytes.utf8("/a/k"), 10));
         usage.use(RulesParserTest.parse("reject prefix /a/ bytes=1MiB\nend"));

@@ -51,19 +51,25 @@ public record QuotaReport(String fingerprint, List<Rule> rules, List<Usage> usag
      */
     @API(status = API.Status.INTERNAL)
     public record Usage(Rule rule, Bytes prefix, long keys, long bytes, boolean counting) {
-        /** Returns the used fraction of the nearer limit. */
+        private static final int TEXT_CHARS_MAX = 512;
+
+        /** Returns the used fraction of the nearer limit. It is above 1 if that is exceeded, also if the limit is 0. */
         public double ratio() {
             return Math.max(ratio(keys, rule.keysMax()), ratio(bytes, rule.bytesMax()));
         }
 
         private static double ratio(long used, long limit) {
-            return limit < 0 ? 0 : (double) used / Math.max(1, limit);
+            return limit < 0 ? 0 : used / Math.max(0.5, (double) limit);
         }
 
-        /** Returns the prefix as the rules file spells it. */
+        /** Returns the prefix as the rules file spells it. A long one is cut, since a client chooses its child. */
         public String text() {
             StringBuilder text = new StringBuilder();
-            for (byte one : prefix.toArray()) {
+            for (int i = 0; i < prefix.length(); i++) {
+                if (text.length() >= TEXT_CHARS_MAX) {
+                    return text + "...";
+                }
+                byte one = prefix.at(i);
                 text.append(isPlain(one) ? (char) one : "\\x" + HexFormat.of().toHexDigits(one));
             }
             return text.toString();

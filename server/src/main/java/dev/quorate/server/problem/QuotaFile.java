@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -43,7 +44,7 @@ public final class QuotaFile {
 
     private final Path file;
     private final AtomicBoolean reading = new AtomicBoolean();
-    private byte[] content = {}; // of the last read; like the rules, confined to one reload at a time
+    private byte[] content; // of the last read; like the rules, confined to one reload at a time
     private volatile QuotaRules rules;
     private volatile String failure = "";
     private volatile Map<Integer, Usage> fullest = Map.of(); // by line
@@ -55,7 +56,8 @@ public final class QuotaFile {
      */
     public QuotaFile(Path file) {
         this.file = file;
-        rules = RulesParser.parse(read());
+        content = read();
+        rules = RulesParser.parse(content);
     }
 
     private byte[] read() {
@@ -83,7 +85,11 @@ public final class QuotaFile {
         };
         Runnable submit = () -> {
             if (reading.compareAndSet(false, true)) {
-                environment.pools().maintenance().execute(reload); // the timer must not wait for a disk
+                try {
+                    environment.pools().diskReads().execute(reload); // the timer must not wait for a disk
+                } catch (RejectedExecutionException e) {
+                    reading.set(false); // the pool is busy, or the member stops
+                }
             }
         };
         var unused = environment.timer().scheduleWithFixedDelay(submit, 1, 1, TimeUnit.SECONDS);

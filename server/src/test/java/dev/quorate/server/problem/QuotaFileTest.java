@@ -8,16 +8,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.apply.PrefixQuotas;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +83,72 @@ class QuotaFileTest {
         Files.writeString(path, "end");
         assertThat(causes(file)).isEmpty();
         assertThat(quotas.hasRules()).isFalse();
+    }
+
+    @Test
+    void reportsAFileThatIsEmptiedBeforeTheFirstReload() throws IOException {
+        Path path = folder.resolve("rules");
+        QuotaFile file = new QuotaFile(Files.writeString(path, "end"));
+        Files.writeString(path, "");
+
+        assertThat(causes(file)).singleElement().asString().contains("the file is incomplete");
+    }
+
+    @Test
+    void triesTheReloadAgainIfItsPoolIsFull() throws IOException {
+        List<Runnable> timed = new ArrayList<>();
+        ScheduledExecutorService timer = (ScheduledExecutorService) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ScheduledExecutorService.class}, (self, method, all) -> {
+                    timed.add((Runnable) all[0]);
+                    return null;
+                });
+        AtomicBoolean full = new AtomicBoolean(true);
+        Executor pool = task -> {
+            if (full.getAndSet(false)) {
+                throw new RejectedExecutionException();
+            }
+            task.run();
+        };
+        Pools pools = new Pools(pool, pool, pool, pool, pool);
+        Path path = Files.writeString(folder.resolve("rules"), "end");
+        try (ProblemList problems = ProblemList.unused()) {
+            FaultHandler faults = test.fault::complete;
+            Environment environment = new Environment(
+                    new SystemClock(),
+                    Metrics.NONE,
+                    timer,
+                    pools,
+                    null,
+                    null,
+                    null,
+                    faults,
+                    MemoryBudget.ofJvm(),
+                    problems);
+            new QuotaFile(path).watch(quotas, environment);
+            Files.writeString(path, "warn prefix / keys=1\nend");
+
+            timed.get(0).run(); // an exception on the timer would stop the member
+            timed.get(0).run();
+        }
+
+        assertThat(quotas.hasRules()).isTrue();
+    }
+
+    @Test
+    void warnsOfTheFirstKeyIfNoneIsAllowed() throws IOException {
+        QuotaFile file = open(folder.resolve("rules"), "warn prefix /a/ keys=0\nend");
+        assertThat(causes(file)).isEmpty();
+        get(put("/a/k"));
+
+        assertThat(causes(file)).hasSize(1);
+    }
+
+    @Test
+    void shortensALongChildInTheDetails() throws IOException {
+        QuotaFile file = open(folder.resolve("rules"), "reject each-child /a/ keys=1\nend");
+        get(put("/a/" + " ".repeat(100_000) + "/k"));
+
+        assertThat(file.problems(quotas, 0).get(0).details().length()).isLessThan(600);
     }
 
     @Test

@@ -2,7 +2,7 @@
 /**
  * Status pages for supervisors and dashboards: health, version, metrics and variables of the process.
  *
- * <p>Starting point: {@link dev.quorate.transport.http.status.StatusRoutes}. The pages need no permissions.
+ * <p>Starting point: {@link dev.quorate.transport.http.status.StatusRoutes}. Probes need no permissions.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/etcdhttp}.
  */
