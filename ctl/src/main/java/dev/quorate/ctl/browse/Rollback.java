@@ -113,11 +113,12 @@ final class Rollback {
         plan.passTo(planned -> {
             Change change = directed(planned);
             KeyValue found = now.take(change.before().key());
-            if (!undo && !exists(found) && hasExpired(change.before())) {
+            boolean pending = undo ? isResultOf(planned, found) : found.equals(change.before());
+            if (!exists(found) && exists(change.after()) && hasExpired(change.before())) {
                 expired.set(position);
                 change = new Change(found, change.after());
+                pending = true;
             }
-            boolean pending = undo ? isResultOf(planned, found) : found.equals(change.before());
             if (pending || !looksSame(found, change.after())) {
                 if (hasExpired(change.after())) {
                     skipLeased(found.key(), LEASE_EXPIRED);
@@ -279,9 +280,10 @@ final class Rollback {
         batchCompares = 0;
         plan.passTo(planned -> {
             if (selected.get(position++)) {
-                Change change = expired.get(position - 1)
-                        ? new Change(KeySource.missing(planned.after().key()), planned.after())
-                        : directed(planned);
+                Change change = directed(planned);
+                if (expired.get(position - 1)) {
+                    change = new Change(KeySource.missing(change.after().key()), change.after());
+                }
                 if (startsBatch(change)) {
                     write(batch);
                     batch.clear();
@@ -306,14 +308,12 @@ final class Rollback {
             boolean leaseEnded = e.is(EtcdError.LEASE_NOT_FOUND);
             if (leaseEnded && changes.size() == 1) {
                 skipLeased(changes.get(0).after().key(), LEASE_EXPIRED);
-            } else if (countIfWritten(changes, e)
-                    || !(leaseEnded || ImportCommand.isLimit(e))
-                    || e.is(EtcdError.NO_SPACE)
-                    || changes.size() == 1) {
-                throw e;
-            } else {
+            } else if (changes.size() > 1 && (leaseEnded || ImportCommand.isLimit(e)) && !e.is(EtcdError.NO_SPACE)) {
                 write(changes.subList(0, changes.size() / 2));
                 write(changes.subList(changes.size() / 2, changes.size()));
+            } else {
+                countIfWritten(changes, e);
+                throw e;
             }
             return;
         }
@@ -342,7 +342,7 @@ final class Rollback {
      * Counts the changes of a failed transaction if it was applied, as the one that exceeds the quota can be. A
      * transaction is atomic, so one key shows that.
      */
-    private boolean countIfWritten(List<Change> changes, EtcdException failure) {
+    private void countIfWritten(List<Change> changes, EtcdException failure) {
         Change first = changes.get(0);
         inDoubt = changes.size();
         try {
@@ -351,13 +351,12 @@ final class Rollback {
                     first, found.isEmpty() ? KeySource.missing(first.after().key()) : found.get(0))) {
                 changes.forEach(this::count);
                 inDoubt = 0;
-                return true;
+            } else if (ImportCommand.isRejection(failure)) {
+                inDoubt = 0;
             }
-            inDoubt = ImportCommand.isRejection(failure) ? 0 : inDoubt;
         } catch (EtcdException e) {
             failure.addSuppressed(e);
         }
-        return false;
     }
 
     private TxnRequest request(List<Change> changes) {

@@ -2,11 +2,15 @@
 package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quorate.Quorate;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Program;
@@ -322,6 +326,54 @@ class RollbackTest {
         assertThat(follow(preview)).startsWith("restored 1 keys");
         assertThat(error("rollback --yes --undo " + work.resolve("plan"))).contains("nothing was rolled back");
         assertThat(ok("get a")).isEqualTo("a\nright\n");
+    }
+
+    @Test
+    void undoesAfterTheLeaseOfTheRestoredValueHasExpired() {
+        String lease = lease();
+        ok("put a/1 old --lease " + lease);
+        ok("put a/2 old --lease " + lease);
+        ok("put a/1 permanent");
+        ok("del a/2");
+        ok("rollback a/ --prefix --rev 3 --with-leases --yes --plan " + work.resolve("plan"));
+        ok("lease revoke " + lease);
+
+        assertThat(ok("rollback --yes --undo " + work.resolve("plan")))
+                .startsWith("restored 1 keys, changed 0, deleted 0;");
+        assertThat(ok("get a/ --prefix")).isEqualTo("a/1\npermanent\n");
+    }
+
+    @Test
+    void splitsARejectedTransactionAlthoughAnotherClientHasMadeItsFirstChange() {
+        "abcdefghijkl".chars().forEach(name -> ok("put a/" + (char) name + " 1"));
+        Path plan = work.resolve("plan");
+        Runnable other = () -> {
+            if (Files.exists(plan)) {
+                member.kv()
+                        .deleteRange(DeleteRangeRequest.of(KeyRange.single(Bytes.utf8("a/a"))))
+                        .join();
+            }
+        };
+
+        Program result =
+                new InProcessCtl(ctl.endpoint(), other).run("rollback a/ --prefix --rev 1 --yes --plan " + plan, "");
+
+        assertThat(result.out()).contains("deleted 11; skipped 0 with a lease, 1 changed by other clients");
+        assertThat(ok("export")).isEmpty();
+    }
+
+    @Test
+    void keepsAFileThatAppearsWhileASnapshotIsSaved() {
+        Path file = work.resolve("db");
+        Runnable other =
+                () -> assertThatCode(() -> Files.writeString(file, "only copy")).doesNotThrowAnyException();
+
+        assertThat(new InProcessCtl(ctl.endpoint(), other)
+                        .run("snapshot save --latest --no-clobber " + file, "")
+                        .err())
+                .contains("already exists");
+        assertThat(file).hasContent("only copy");
+        assertThat(work.resolve("db.part")).doesNotExist();
     }
 
     @Test
