@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.password;
 
-import dev.quorate.server.runtime.FairQueue;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.PasswordHasher;
 import dev.quorate.log.Logs;
+import dev.quorate.server.runtime.FairQueue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
