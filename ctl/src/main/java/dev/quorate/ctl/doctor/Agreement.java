@@ -26,6 +26,11 @@ final class Agreement {
     private static final String SAME =
             "give all members the same value, restarting one at a time. For a limit or a retention, choose the largest";
 
+    private static final String SAME_HISTORY =
+            "only the leader's value applies, and a shorter retention discards history for good. Give all members the value"
+                    + " that keeps the most, restarting one at a time; 0 keeps all history. Before you choose a shorter"
+                    + " one, save a snapshot";
+
     private final Survey survey;
     private final Findings findings;
 
@@ -157,7 +162,10 @@ final class Agreement {
             memory.put(name, (long) source.metrics().value("quorate_memory_limit_bytes", "keys") >> 20);
         }
         flags.values().removeIf(values -> Set.copyOf(values.values()).size() == 1);
-        flags.forEach((flag, values) -> differs(values.keySet(), "--" + flag + " differs: " + values, SAME));
+        flags.forEach((flag, values) -> differs(
+                values.keySet(),
+                "--" + flag + " differs: " + values,
+                flag.equals("auto-compaction-retention") ? SAME_HISTORY : SAME));
         memory.values().removeIf(mebibytes -> mebibytes == 0);
         if (!memory.isEmpty() && Collections.max(memory.values()) >= 2 * Collections.min(memory.values())) {
             differs(

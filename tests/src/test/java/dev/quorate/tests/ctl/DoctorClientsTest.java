@@ -152,6 +152,14 @@ class DoctorClientsTest extends EmbeddedNodes {
     }
 
     @Test
+    void saysThatARetentionOfZeroKeepsTheMost() throws IOException {
+        Node m1 = new Node();
+        cluster(m1, new Node("auto-compaction-mode=periodic", "auto-compaction-retention=5s"));
+        Doctor.at(m1.url)
+                .finds("[settings] m1, m2: --auto-compaction-retention differs: .m1=0, m2=5s.*0 keeps all history");
+    }
+
+    @Test
     void findsDifferentSettingsAndSharedSecretsUntilTheyAreEqual() throws IOException {
         String jwt = "jwt,sign-method=HS256,priv-key=";
         String first = jwt + Files.writeString(work.resolve("a"), "one secret");
