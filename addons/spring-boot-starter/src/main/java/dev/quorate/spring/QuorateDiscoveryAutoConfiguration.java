@@ -31,8 +31,10 @@ public final class QuorateDiscoveryAutoConfiguration {
     @Bean
     @ConditionalOnMissingClass(LIBRARY)
     static BeanFactoryPostProcessor quorateDiscoveryWithoutLibrary() {
-        throw QuorateSettingsException.missingLibrary(
-                "quorate.discovery.enabled", "org.springframework.cloud:spring-cloud-commons");
+        return beans -> {
+            throw QuorateSettingsException.missingLibrary(
+                    "quorate.discovery.enabled", "org.springframework.cloud:spring-cloud-commons");
+        };
     }
 
     @Configuration(proxyBeanMethods = false)

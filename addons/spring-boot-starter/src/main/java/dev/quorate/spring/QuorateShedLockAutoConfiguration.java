@@ -26,8 +26,10 @@ public final class QuorateShedLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingClass(LIBRARY)
     static BeanFactoryPostProcessor quorateShedLockWithoutLibrary() {
-        throw QuorateSettingsException.missingLibrary(
-                "quorate.shedlock.enabled", "net.javacrumbs.shedlock:shedlock-spring");
+        return beans -> {
+            throw QuorateSettingsException.missingLibrary(
+                    "quorate.shedlock.enabled", "net.javacrumbs.shedlock:shedlock-spring");
+        };
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -181,8 +182,10 @@ class QuorateLockProviderTest {
     @Test
     void keepsALockThatIsTakenOverDuringTheUnlock() {
         AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});
-        try (Quorate client =
-                timingOut(new AtomicInteger(), false, () -> beforeWrite.get().run())) {
+        try (Quorate client = timingOut(
+                new AtomicInteger(),
+                false,
+                () -> Objects.requireNonNull(beforeWrite.get()).run())) {
             SimpleLock held = lock(new QuorateLockProvider(client, "shedlock/"), Duration.ZERO)
                     .orElseThrow();
             beforeWrite.set(() -> {

@@ -88,7 +88,7 @@ class StartupWaitTest {
 
     @Test
     void reportsALongWaitAndEndsItAtShutdown() throws IOException, InterruptedException {
-        try (ServerSocket silentPeer = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silentPeer = new ServerSocket(0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             for (String argument :
                     List.of("without-spring", "--quorate.start-limit=1h", "--spring.config.import=quorate:shop")) {
                 start(argument, silentPeer.getLocalPort());

@@ -153,9 +153,7 @@ final class Examination {
             Map<Check, String> gaps = new EnumMap<>(Check.class);
             StatusResponse known =
                     answer(status, gaps, Check.VERSIONS, Check.ALARMS).orElse(null);
-            String silence = !failure(remote).isEmpty()
-                    ? failure(remote)
-                    : Source.LATE.equals(gaps.get(Check.VERSIONS)) ? Source.LATE : "";
+            String silence = silence(failure(remote), gaps);
             answer(read, gaps, Check.QUORUM);
             var own = page.thenCompose(samples ->
                     known == null || samples.memberId() == known.header().memberId()
@@ -184,6 +182,13 @@ final class Examination {
                             : 0,
                     listed ? list.join() : null);
         };
+    }
+
+    /** Returns why an address has not answered; empty if it has. */
+    private static String silence(String connectionFailure, Map<Check, String> gaps) {
+        return connectionFailure.isEmpty() && Source.LATE.equals(gaps.get(Check.VERSIONS))
+                ? Source.LATE
+                : connectionFailure;
     }
 
     private RemoteServices connect(String address, String token) throws IOException {

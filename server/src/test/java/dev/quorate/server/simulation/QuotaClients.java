@@ -178,8 +178,9 @@ final class QuotaClients {
         Map<Bytes, Integer> after = new TreeMap<>(before);
         execute(write.request, before, after);
         boolean child = !write.prefix.equals(TXNS);
-        boolean small = after.keySet().stream()
-                .allMatch(key -> before.containsKey(key) && after.get(key) - before.get(key) <= 1024);
+        boolean small = after.entrySet().stream()
+                .allMatch(now -> before.containsKey(now.getKey())
+                        && now.getValue() - before.getOrDefault(now.getKey(), 0) <= 1024);
         int bytesMax = (child ? BYTES_MAX : TXN_BYTES_MAX) * (small ? 2 : 1);
         return (!child || after.size() <= Math.max(before.size(), KEYS_MAX))
                 && sum(after) <= Math.max(sum(before), bytesMax);
