@@ -4,6 +4,7 @@ package dev.quorate.ctl.browse;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -242,7 +244,9 @@ final class ImportCommand {
 
     /** Returns whether the size of a request can be the cause of a failure. */
     static boolean isLimit(EtcdException e) {
-        return e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED;
+        boolean executed =
+                Objects.equals(e.getMessage(), ResponseMemory.droppedFailure().getMessage());
+        return !executed && (e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED);
     }
 
     /** Returns whether a failed request is over. After another failure, such as a timeout, it may still be applied. */

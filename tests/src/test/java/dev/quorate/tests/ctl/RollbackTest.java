@@ -363,7 +363,8 @@ class RollbackTest {
     }
 
     @Test
-    void keepsAFileThatAppearsWhileASnapshotIsSaved() {
+    void keepsAFileThatAppearsWhileASnapshotIsSaved() throws IOException {
+        Path ofAnotherRun = Files.writeString(work.resolve("db.part"), "unfinished");
         Path file = work.resolve("db");
         Runnable other =
                 () -> assertThatCode(() -> Files.writeString(file, "only copy")).doesNotThrowAnyException();
@@ -373,7 +374,8 @@ class RollbackTest {
                         .err())
                 .contains("already exists");
         assertThat(file).hasContent("only copy");
-        assertThat(work.resolve("db.part")).doesNotExist();
+        assertThat(ofAnotherRun).hasContent("unfinished");
+        assertThat(work.toFile().list()).containsExactlyInAnyOrder("db", "db.part");
     }
 
     @Test
