@@ -207,9 +207,12 @@ class GuestTest {
     static void assertEveryCallIsStopped(EmbeddedMember member) throws ReflectiveOperationException {
         int calls = 0;
         for (Services services : List.of(member.services(), member.as("user"))) {
+            assertStopped("memberReports", services.memberReports());
             for (Method getter : Services.class.getMethods()) {
                 for (Method method : getter.getReturnType().getMethods()) {
-                    if (getter.getParameterCount() == 0 && method.getReturnType() == CompletableFuture.class) {
+                    if (getter.getParameterCount() == 0
+                            && getter.getReturnType().isInterface()
+                            && method.getReturnType() == CompletableFuture.class) {
                         Object[] defaults = Arrays.stream(method.getParameterTypes())
                                 .map(type -> Array.get(Array.newInstance(type, 1), 0))
                                 .toArray();
