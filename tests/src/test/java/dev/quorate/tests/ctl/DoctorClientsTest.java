@@ -155,8 +155,8 @@ class DoctorClientsTest extends EmbeddedNodes {
     void saysThatARetentionOfZeroKeepsTheMost() throws IOException {
         Node m1 = new Node();
         cluster(m1, new Node("auto-compaction-mode=periodic", "auto-compaction-retention=5s"));
-        Doctor.at(m1.url)
-                .finds("[settings] m1, m2: --auto-compaction-retention differs: .m1=0, m2=5s.*0 keeps all history");
+        assertThat(Doctor.at(m1.url).finds("[settings] m1, m2: --auto-compaction-retention differs: .m1=0, m2=5s"))
+                .contains("0 keeps all history");
     }
 
     @Test
