@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * Instances of an application share the partitions of a stream, and add up the items of each partition exactly once.
- * When an instance stops, the others continue its partitions. The instances share a JVM here; in production, each has
+ * When an instance stops, the rest continue its partitions. The instances share a JVM here; in production, each has
  * its own machine.
  */
 public final class PartitionedWorker implements AutoCloseable {

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The index gives the keys of a new account at once, but its bytes must be read from storage. {@link #count} does
  * that page by page, beside the apply thread. It first moves the account's cursor past a page, and then reads the page
- * without the lock. The apply thread adds the changes before the cursor and ignores the others, so each record counts
+ * without the lock. The apply thread adds the changes before the cursor and ignores later ones, so each record counts
  * once, and the sum is a lower bound until the end.
  *
- * <p>Among many children, only the fullest and those with many keys keep an account. The others are read on demand.
+ * <p>Among many children, only the fullest and those with many keys keep an account. The rest are read on demand.
  * Thread-safe.
  */
 @API(status = API.Status.INTERNAL)

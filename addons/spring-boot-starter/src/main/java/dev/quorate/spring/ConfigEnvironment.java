@@ -103,7 +103,7 @@ final class ConfigEnvironment {
         return new State(state, processed, results);
     }
 
-    /** Returns whether a stored source is new, and lacks the wrapper that a library has put around the others. */
+    /** Returns whether a stored source is new, and lacks the wrapper that a library has put around older ones. */
     synchronized boolean show(State state, ConfigurableEnvironment environment) {
         Map<String, MapPropertySource> raw = state.sources.byName();
         Map<String, Map<String, Object>> results = state.results;
