@@ -23,7 +23,11 @@ extra_css: [site.css]
 extra_javascript: [site.js]
 plugins:
   - search:
-      separator: '[\s\-,:!=\[\]()"`/]+|\.(?!\d)' # finds the parts of flags, paths and problem codes
+      separator: '[\s\-,:!?@=\[\]()"`/]+|\.(?!\d)' # finds the parts of flags, paths and problem codes
+      # No stemmer: with it, the theme labels words as "Missing" that a result contains, such as "restore".
+      pipeline: [trimmer, stopWordFilter]
+      fields:
+        title: { boost: 2 } # with the default of 1000, one word in a heading outweighs the rest of the query
 markdown_extensions:
   - sane_lists
   - pymdownx.highlight

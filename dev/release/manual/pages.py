@@ -22,8 +22,9 @@ IMAGES = (".png", ".svg", ".jpg", ".gif")
 LINK = re.compile(r"(?<=]\()(?!\w+:)[^)#\s]+(?=[)#])")
 FENCED = re.compile(r"(?ms)(^```.*?^```)")
 UNSEARCHED = "---\nsearch: {exclude: true}\n---\n"
-RANKED_LOW = "---\nsearch: {boost: 0.1}\n---\n"
-INTERNALS = ("docs/adr/", "docs/contributors/", "docs/architecture.md", "CONTRIBUTING.md")
+RANKED_LOW = "---\nsearch: {boost: 0.3}\n---\n"
+# These pages mention every topic, and would displace the guide to it in the search results.
+BACKGROUND = ("docs/adr/", "docs/contributors/", "docs/architecture.md", "CONTRIBUTING.md", "CHANGELOG.md", INDEX)
 
 Navigation = list["str | dict[str, str | Navigation]"]
 
@@ -60,7 +61,7 @@ def markdown_of(path: str) -> str:
         return f"{UNSEARCHED}# {path}\n\n" + "".join(f"- [{text or name}]({name})\n" for name, text in names.items())
     text = source.read_text(encoding="utf-8", errors="replace")
     if path.endswith(".md"):
-        return RANKED_LOW + text if path.startswith(INTERNALS) else text
+        return RANKED_LOW + text if path.startswith(BACKGROUND) else text
     return f"{UNSEARCHED}# {source.name}\n\n`{path}`\n\n````{source.suffix[1:]}\n{text}\n````\n"
 
 
