@@ -1,4 +1,4 @@
-# Three servers with the autopilot. docs/operators/autopilot.md explains this file, and lists what is untested.
+# Three servers with the autopilot. See docs/operators/autopilot.md.
 # The ports have no TLS and no login: keep other pods away from them, or add certificates.
 # If pods have lost their data, follow docs/operators/disaster-recovery.md before you delete any pod.
 apiVersion: v1
