@@ -65,6 +65,11 @@ final class Candidacy {
         return claim.acquired().join();
     }
 
+    /** Registers an action for the loss of the claim. It may run on any thread. */
+    void onLoss(Runnable action) {
+        var unused = claim.lost().thenRun(action);
+    }
+
     /** Prints the key, and keeps it until a signal. Fails with a text if the claim is lost before. */
     void hold(Display display, String expiry) {
         display.show(KvReports.of(key()));

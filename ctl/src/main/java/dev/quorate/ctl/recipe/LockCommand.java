@@ -17,6 +17,11 @@ import java.util.Map;
 
 /** {@code lock}: holds a lock until a signal, or while a program runs. */
 final class LockCommand {
+    /** As in etcdctl, a loss changes neither the program nor the exit code. */
+    private static final String LOST = "Warning: the lock is lost, because its key was deleted or its lease was not"
+            + " renewed in time. The program is not stopped, and another client may hold the lock now. If the cluster"
+            + " was unreachable, use a larger --ttl.";
+
     private LockCommand() {}
 
     static Command create() {
@@ -45,6 +50,7 @@ final class LockCommand {
         long ttl = arguments.number("ttl");
         Candidacy lock = Candidacy.win(session.client(), console, arguments.bytes(0), Bytes.EMPTY, ttl > 0 ? ttl : 60);
         if (arguments.count() > 1) {
+            lock.onLoss(() -> console.err().println(LOST).flush());
             runProgram(arguments, lock);
         } else {
             lock.hold(session.display(), "session expired");

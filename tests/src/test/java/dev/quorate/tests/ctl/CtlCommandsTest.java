@@ -20,6 +20,7 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -225,6 +226,24 @@ class CtlCommandsTest {
             output("del m/ --prefix");
 
             assertThat(holder.result()).isEqualTo(new Program(1, key, "Error: session expired\n"));
+        }
+    }
+
+    @Test
+    void warnsWhileAProgramRunsWithoutItsLock(@TempDir Path job) throws IOException {
+        Path script =
+                Files.writeString(job.resolve("job.sh"), "touch \"$0.runs\"; while [ -e \"$0\" ]; do sleep 0.1; done");
+        try (RunningCommand holder = start("lock m --ttl 600 sh " + script)) {
+            try {
+                Conditions.await("the program", () -> Files.exists(job.resolve("job.sh.runs")));
+                assertThat(holder.errors()).isEmpty();
+                output("del m/ --prefix");
+
+                Conditions.await("the warning", () -> holder.errors().startsWith("Warning: the lock is lost"));
+            } finally {
+                Files.delete(script);
+            }
+            assertThat(holder.result().exitCode()).isZero();
         }
     }
 

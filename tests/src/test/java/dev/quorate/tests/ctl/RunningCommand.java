@@ -47,6 +47,10 @@ final class RunningCommand implements Console.User, AutoCloseable {
         return out.toString(UTF_8);
     }
 
+    String errors() {
+        return err.toString(UTF_8);
+    }
+
     /** Waits for the end. */
     Program result() {
         Conditions.await("the end of the command", code::isDone);
