@@ -84,7 +84,7 @@ class FailoverIT {
                 if (!member.equals(leader)) {
                     ManagedChannel channel = Rpc.channel(member.endpoint());
                     followers.add(channel);
-                    Rpc.call(channel, put(ByteString.copyFromUtf8("warm-up")), RESPONSE_MILLIS_MAX);
+                    Rpc.call(channel, put(ByteString.copyFromUtf8("warm-up")));
                 }
             }
             long start = System.nanoTime();
