@@ -230,6 +230,13 @@
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.3</version></plugin>
         <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <configuration>
+            <!-- Failsafe adds to an existing summary, so with a fixed name one failure would fail all later builds. -->
+            <summaryFile>${project.build.directory}/failsafe-reports/summary-${session.startTime.time}.xml</summaryFile>
+          </configuration>
+        </plugin>
+        <plugin>
           <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <executions>
             <execution>

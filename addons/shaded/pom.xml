@@ -140,7 +140,7 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+            <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <trimStackTrace>false</trimStackTrace>
               <useModulePath>false</useModulePath>
