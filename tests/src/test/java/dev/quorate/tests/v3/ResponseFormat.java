@@ -20,8 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /**
  * Formats responses for comparison. Ids, terms, times, sizes and ports may differ between two servers; only their
@@ -30,8 +29,7 @@ import java.util.regex.Pattern;
 final class ResponseFormat {
     static final String ERROR = "ERROR ";
 
-    private static final int LONG_TEXT = 1000;
-    private static final Pattern LONG_VALUE = Pattern.compile("\"[^\"\\\\]{500,}+\"");
+    private static final int LONG_VALUE = 500;
 
     private static final Map<String, DynamicMessage> KINDS = kinds();
     private static final Set<String> SERVER_SPECIFIC_FIELDS = Set.of(
@@ -121,13 +119,25 @@ final class ResponseFormat {
 
     /** Formats a message. Long values are replaced by their length and hash. */
     static String text(Message message) {
-        String text = TextFormat.printer().printToString(message);
-        return text.length() < LONG_TEXT ? text : LONG_VALUE.matcher(text).replaceAll(ResponseFormat::shortened);
+        return TextFormat.printer().printToString((Message) shortened(message));
     }
 
-    private static String shortened(MatchResult value) {
-        String text = value.group();
-        return "LENGTH " + (text.length() - 2) + " HASH " + Integer.toHexString(text.hashCode());
+    /** Shortens a message or the value of a field before it is printed, which would take most of the test's time. */
+    private static Object shortened(Object value) {
+        if (value instanceof ByteString bytes && bytes.size() >= LONG_VALUE) {
+            CRC32 hash = new CRC32();
+            bytes.asReadOnlyByteBufferList().forEach(hash::update);
+            return ByteString.copyFromUtf8("LENGTH " + bytes.size() + " HASH " + Long.toHexString(hash.getValue()));
+        }
+        if (value instanceof List<?> items) {
+            return items.stream().map(ResponseFormat::shortened).toList();
+        }
+        if (value instanceof Message message && message.getSerializedSize() >= LONG_VALUE) {
+            Message.Builder builder = message.toBuilder();
+            message.getAllFields().forEach((field, item) -> builder.setField(field, shortened(item)));
+            return builder.build();
+        }
+        return value;
     }
 
     /** Masks a token, which is random. */
