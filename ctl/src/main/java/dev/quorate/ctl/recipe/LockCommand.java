@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** {@code lock}: holds a lock until a signal, or while a program runs. */
 final class LockCommand {
-    /** As in etcdctl, a loss changes neither the program nor the exit code. */
+    /** As in etcdctl, a loss does not stop the program. */
     private static final String LOST = "Warning: the lock is lost, because its key was deleted or its lease was not"
             + " renewed in time. The program is not stopped, and another client may hold the lock now. If the cluster"
             + " was unreachable, use a larger --ttl.";
