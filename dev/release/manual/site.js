@@ -3,11 +3,12 @@
 function rewriteQuery(query) {
   // The search reads a leading dash as "exclude this word", so a flag such as --max-txn-ops would find nothing.
   const text = query.replace(/-+/g, " ").trim();
-  if (!text || /["+*^~\\]/.test(text)) return text; // the reader uses the search's own syntax
+  if (!text || /["+*^~\\]|\b(title|text):\S/.test(text)) return text; // the reader uses the search's own syntax
 
   // The search takes each word as a prefix, so "CA" would match "cache", unless the word has a weight such as ^5.
   // Whole words count most. Longer words also count as prefixes, which finds plurals and the word being typed.
-  const words = text.split(/[\s:]+/).filter(Boolean);
+  const trimmed = text.split(/[\s:]+/).map((word) => word.replace(/^\W+|\W+$/g, "")); // as in the index
+  const words = trimmed.filter(Boolean);
   const prefixes = words.filter((word, i) => word.length >= (i === words.length - 1 ? 3 : 4));
   return [...words.map((word) => `${word}^5`), ...prefixes].join(" ");
 }
