@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +81,7 @@ final class SeedCalls {
         }
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> ports.timer().execute(() -> {
-                    List<Report> reports = Stream.concat(survey.answers().values().stream(), Stream.of(state.get()))
-                            .toList();
+                    List<Report> reports = survey.answersAnd(state.get());
                     survey.answers().replaceAll((name, answer) -> answer.checkedAgainst(reports));
                     survey.answers().values().forEach(this::checkSplit);
                     then.accept(survey);
@@ -160,11 +158,7 @@ final class SeedCalls {
 
     /** Returns the latest report of each other instance that has answered or called, by name. */
     SortedMap<String, Report> reports(Survey survey) {
-        SortedMap<String, Report> all = new TreeMap<>();
-        callers(REPORT_ELECTIONS).forEach(caller -> all.put(caller.instance().name(), caller));
-        all.putAll(survey.answers());
-        all.remove(self.config().name());
-        return all;
+        return survey.withCallers(callers(REPORT_ELECTIONS), state.get());
     }
 
     private static CompletionStage<Bytes> refuse(String reason) {

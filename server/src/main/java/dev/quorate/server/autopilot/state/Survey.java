@@ -4,6 +4,7 @@ package dev.quorate.server.autopilot.state;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
@@ -18,6 +19,26 @@ public record Survey(
         SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
     public Stream<Instance> instances() {
         return answers.values().stream().map(Report::instance);
+    }
+
+    /** Returns the answers, and then the report of the asking instance. */
+    public List<Report> answersAnd(Report own) {
+        return Stream.concat(answers.values().stream(), Stream.of(own)).toList();
+    }
+
+    /**
+     * Returns the latest report of each other instance, by name. A caller counts as having no leader if its leader has
+     * stepped down. The report of another caller is no evidence for that, since it may be older than the election.
+     *
+     * @param callers the requests of recent callers, the oldest first
+     */
+    public SortedMap<String, Report> withCallers(List<Report> callers, Report own) {
+        List<Report> current = answersAnd(own);
+        SortedMap<String, Report> all = new TreeMap<>();
+        callers.forEach(caller -> all.put(caller.instance().name(), caller.checkedAgainst(current)));
+        all.putAll(answers);
+        all.remove(own.instance().name());
+        return all;
     }
 
     /** Returns whether every other seed has answered. */

@@ -20,6 +20,7 @@ import dev.quorate.server.node.Position;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,31 @@ final class ReportTest {
 
         assertThat(learner.checkedAgainst(List.of(leader)).status().hasLeader()).isEqualTo(leads);
         assertThat(learner.checkedAgainst(List.of()).status().hasLeader()).isTrue();
+    }
+
+    @Test
+    void dropsTheLeaderOfACallerOnlyAfterACurrentReportOfThatLeader() {
+        Instance voter = new Instance(OTHER, Stage.MEMBER, History.of(7), List.of(), false, "", false, Repair.NONE);
+        Report.Status leaderless = new Report.Status(false, false, false);
+        Report formerLeader = new Report(voter, leaderless);
+        Report learner = new Report(FULL, new Report.Status(true, false, false, true, OTHER.id(), null));
+        Report third = new Report(
+                Instance.withNewId(new Member(3, "c", List.of(), List.of(), true), History.of(0), Repair.NONE),
+                leaderless);
+        Survey silent = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        Survey answered = new Survey(new TreeMap<>(Map.of("b", formerLeader)), new TreeMap<>(), new TreeMap<>());
+
+        assertThat(withLeader(silent.withCallers(List.of(learner), formerLeader)))
+                .isEmpty();
+        assertThat(withLeader(answered.withCallers(List.of(learner), third))).isEmpty();
+        assertThat(withLeader(silent.withCallers(List.of(formerLeader, learner), third)))
+                .containsExactly(learner);
+    }
+
+    private static List<Report> withLeader(Map<String, Report> reports) {
+        return reports.values().stream()
+                .filter(report -> report.status().hasLeader())
+                .toList();
     }
 
     @ParameterizedTest
