@@ -46,8 +46,11 @@ import org.jspecify.annotations.Nullable;
  * and {@link #state} are also called by other threads.
  */
 final class Startup implements AutoCloseable {
-    /** An instance without a leader calls the seeds once per election timeout, and a call may take two. */
-    private static final int LISTEN_ELECTIONS = 3;
+    /**
+     * Exceeds the longest time between two calls of another instance. A call that was lost takes two election timeouts
+     * to fail, and the next one begins at the first tick after a third.
+     */
+    private static final int LISTEN_ELECTIONS = 4;
 
     /** For this long after its last call, an instance with data prevents a bootstrap. */
     private static final int CALLER_ELECTIONS = 10;

@@ -123,10 +123,18 @@ final class AutopilotChanges {
         world.count(count < before ? Kind.SEEDS_REMOVED : Kind.SEEDS_ADDED);
     }
 
-    /** The former seeds still have a quorum, so the only one in the list must not bootstrap a cluster. */
+    /**
+     * The former seeds still have a quorum, so the only one in the list must not bootstrap a cluster. It is lost during
+     * a call of the leader, which then stays silent for as long as possible.
+     */
     private void loseOnlySeed(int before) {
         Pod first = lastFirst().get(pods.size() - 1);
+        world.pause(2);
+        world.awaitUnderLoad(
+                "a leader keeps calling the seeds while a voter is no seed",
+                () -> first.calledMillis == world.millis() || (first.process != null && first.process.isLeader()));
         world.wipe(first);
+        first.startMillis = world.millis();
         world.pause(20);
         world.rules.require(first.directory.isEmpty(), "no cluster is bootstrapped beside former seeds");
         setSeeds(before);

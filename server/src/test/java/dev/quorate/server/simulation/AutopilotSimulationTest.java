@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Test;
 final class AutopilotSimulationTest {
     private static final int SEEDS = 10;
     private static final int SEEDS_MAX = 300;
+    private static final int SHORT_SEEDS = 30;
+    private static final int EVENTS = 20_000;
 
     @Test
     void findsNoViolationWithOneSeed() {
-        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+        assertThat(run(TestSeed.VALUE, EVENTS)).isNotEmpty();
     }
 
     /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
@@ -27,18 +29,30 @@ final class AutopilotSimulationTest {
     void findsNoViolationWithEachFaultAndOutcome() {
         Set<Kind> missing = EnumSet.allOf(Kind.class);
         for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
-            missing.removeAll(run(TestSeed.VALUE + i));
+            missing.removeAll(run(TestSeed.VALUE + i, EVENTS));
         }
         assertThat(missing).isEmpty();
     }
 
+    /** Without the long phase of faults, many more runs reach the changes of seeds and URLs that follow it. */
+    @Test
+    @Tag("slow")
+    void findsNoViolationInChangesOfAHealthyCluster() {
+        Set<Kind> occurred = EnumSet.noneOf(Kind.class);
+        for (int i = 0; i < SHORT_SEEDS; i++) {
+            occurred.addAll(run(TestSeed.VALUE + i, 1));
+        }
+        assertThat(occurred).contains(Kind.FOUNDED);
+    }
+
     /** Returns the faults and outcomes that occurred. */
-    private static Set<Kind> run(long seed) {
+    private static Set<Kind> run(long seed, int events) {
         try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
-            simulation.run(20_000);
+            simulation.run(events);
             return simulation.occurred();
         } catch (Violation e) {
-            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile autopilot", e);
+            throw new AssertionError(
+                    "dev/test/simulate --seed " + seed + " --events " + events + " --profile autopilot", e);
         }
     }
 
