@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.ClusterProcess;
@@ -27,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FailoverIT {
     private static final int RESPONSE_MILLIS_MAX = 10_000;
-    private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int WRITES_AFTER_THE_END = 200;
 
     @TempDir
     Path work;
@@ -93,14 +92,11 @@ class FailoverIT {
             } else {
                 leader.process().handle().destroy();
             }
-            Map<ByteString, Long> acknowledged = write(followers, keyPrefix, start);
+            Map<ByteString, Long> acknowledged = write(followers, keyPrefix, start, leader);
             leader.process().awaitEnd();
             leader.restart();
 
             awaitKeys(leader, keyPrefix, acknowledged.keySet());
-            assertThat(Collections.max(acknowledged.values()))
-                    .as("time of the last acknowledged write, ns after the end of the leader")
-                    .isGreaterThan(WRITE_NANOS / 2);
             return longestGapMillis(acknowledged);
         } finally {
             followers.forEach(ManagedChannel::shutdownNow);
@@ -108,22 +104,30 @@ class FailoverIT {
     }
 
     /**
-     * Writes a new key every 10 ms. Returns the acknowledged keys with the nanoseconds from the start to the response.
+     * Writes a new key every 10 ms, until enough writes have succeeded that began after the end of the leader. Returns
+     * the acknowledged keys with the nanoseconds from the start to the response.
      */
-    private static Map<ByteString, Long> write(List<ManagedChannel> followers, String keyPrefix, long start) {
+    private static Map<ByteString, Long> write(
+            List<ManagedChannel> followers, String keyPrefix, long start, Member leader) {
         Map<ByteString, Long> acknowledged = new ConcurrentHashMap<>();
+        AtomicInteger sent = new AtomicInteger();
+        AtomicInteger afterTheEnd = new AtomicInteger();
         ExecutorService writers = Executors.newCachedThreadPool();
         try {
-            for (int i = 0; System.nanoTime() - start < WRITE_NANOS; i++) {
-                ManagedChannel channel = followers.get(i % followers.size());
-                ByteString key = ByteString.copyFromUtf8(keyPrefix + i);
+            Conditions.await(WRITES_AFTER_THE_END + " acknowledged writes without the old leader", () -> {
+                int number = sent.getAndIncrement();
+                ManagedChannel channel = followers.get(number % followers.size());
+                ByteString key = ByteString.copyFromUtf8(keyPrefix + number);
+                boolean hasEnded = !leader.process().handle().isAlive();
                 writers.execute(() -> {
                     if (isAcknowledged(channel, key)) {
                         acknowledged.put(key, System.nanoTime() - start);
+                        afterTheEnd.addAndGet(hasEnded ? 1 : 0);
                     }
                 });
                 Conditions.pause(Duration.ofMillis(10));
-            }
+                return afterTheEnd.get() >= WRITES_AFTER_THE_END;
+            });
             return Map.copyOf(acknowledged);
         } finally {
             writers.shutdownNow();
