@@ -96,9 +96,16 @@ final class SeedCalls {
     }
 
     private CompletionStage<Bytes> ask(List<String> urls, Bytes request) {
-        CompletionStage<Bytes> first =
-                ports.network().ask(urls.get(0), request, TimeUnit.MILLISECONDS.toNanos(2 * self.electionMillis()));
-        return urls.size() == 1 ? first : first.exceptionallyCompose(e -> ask(urls.subList(1, urls.size()), request));
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(2 * self.electionMillis());
+        return firstAnswer(urls, url -> ports.network().ask(url, request, timeoutNanos));
+    }
+
+    /** Returns the answer of the first URL that has one. All are called at once, so that a round takes one timeout. */
+    static CompletionStage<Bytes> firstAnswer(List<String> urls, Function<String, CompletionStage<Bytes>> call) {
+        return urls.stream()
+                .map(call)
+                .reduce((first, next) -> first.exceptionallyCompose(failure -> next))
+                .orElseThrow();
     }
 
     private synchronized void add(Survey survey, String name, @Nullable Report answer, @Nullable Throwable failure) {

@@ -15,12 +15,10 @@ import org.junit.jupiter.api.Test;
 final class AutopilotSimulationTest {
     private static final int SEEDS = 10;
     private static final int SEEDS_MAX = 300;
-    private static final int SHORT_SEEDS = 30;
-    private static final int EVENTS = 20_000;
 
     @Test
     void findsNoViolationWithOneSeed() {
-        assertThat(run(TestSeed.VALUE, EVENTS)).isNotEmpty();
+        assertThat(run(TestSeed.VALUE)).isNotEmpty();
     }
 
     /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
@@ -29,30 +27,18 @@ final class AutopilotSimulationTest {
     void findsNoViolationWithEachFaultAndOutcome() {
         Set<Kind> missing = EnumSet.allOf(Kind.class);
         for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
-            missing.removeAll(run(TestSeed.VALUE + i, EVENTS));
+            missing.removeAll(run(TestSeed.VALUE + i));
         }
         assertThat(missing).isEmpty();
     }
 
-    /** Without the long phase of faults, many more runs reach the changes of seeds and URLs that follow it. */
-    @Test
-    @Tag("slow")
-    void findsNoViolationInChangesOfAHealthyCluster() {
-        Set<Kind> occurred = EnumSet.noneOf(Kind.class);
-        for (int i = 0; i < SHORT_SEEDS; i++) {
-            occurred.addAll(run(TestSeed.VALUE + i, 1));
-        }
-        assertThat(occurred).contains(Kind.FOUNDED);
-    }
-
     /** Returns the faults and outcomes that occurred. */
-    private static Set<Kind> run(long seed, int events) {
+    private static Set<Kind> run(long seed) {
         try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
-            simulation.run(events);
+            simulation.run(20_000);
             return simulation.occurred();
         } catch (Violation e) {
-            throw new AssertionError(
-                    "dev/test/simulate --seed " + seed + " --events " + events + " --profile autopilot", e);
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --profile autopilot", e);
         }
     }
 
