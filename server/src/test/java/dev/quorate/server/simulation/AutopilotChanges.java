@@ -52,6 +52,12 @@ final class AutopilotChanges {
         resize(1 + 2 * world.dice(3));
     }
 
+    void loseOnlySeedOfThree() {
+        resize(3);
+        rollOut(1);
+        loseOnlySeed(3);
+    }
+
     private String urlOf(String name) {
         return scheme + "://" + name + domain + ":2380";
     }

@@ -423,11 +423,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             useAnyInstance();
             step();
         }
-        quiet = true;
-        planned.clear();
-        faults.end();
-        repairUntilWhole();
-        checkAllWrites();
+        endFaults();
         if (dice(3) == 0) {
             new AutopilotDisasters(this).run();
             checkAllWrites();
@@ -438,6 +434,14 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             planned.clear();
             checkAllWrites();
         }
+    }
+
+    void endFaults() {
+        quiet = true;
+        planned.clear();
+        faults.end();
+        repairUntilWhole();
+        checkAllWrites();
     }
 
     void repairUntilWhole() {

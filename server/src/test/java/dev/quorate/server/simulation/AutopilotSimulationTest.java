@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
@@ -30,6 +31,21 @@ final class AutopilotSimulationTest {
             missing.removeAll(run(TestSeed.VALUE + i));
         }
         assertThat(missing).isEmpty();
+    }
+
+    /** Few of the random runs get this far, and only some of them lose the seed at the worst moment. */
+    @Test
+    @Tag("slow")
+    void bootstrapsNoClusterBesideFormerSeeds() {
+        for (int i = 0; i < SEEDS; i++) {
+            try (AutopilotSimulation simulation = new AutopilotSimulation(TestSeed.VALUE + i)) {
+                simulation.endFaults();
+                AutopilotChanges changes = new AutopilotChanges(simulation);
+                assertThatCode(changes::loseOnlySeedOfThree)
+                        .as("seed %d", TestSeed.VALUE + i)
+                        .doesNotThrowAnyException();
+            }
+        }
     }
 
     /** Returns the faults and outcomes that occurred. */

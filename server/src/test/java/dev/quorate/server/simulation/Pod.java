@@ -24,7 +24,7 @@ final class Pod {
     String token = TOKEN;
     long startMillis; // of the next process
     long repairMillis = Long.MAX_VALUE; // end of a wrong token, a wrong directory, or of the whole surplus pod
-    long calledMillis; // when the latest call to it was sent
+    long calledMillis; // when the autopilot last sent a call to it
     boolean surplus; // another pod has its name
     boolean force; // starts with force-new-cluster
     boolean restores; // starts with its backups as initial-snapshot

@@ -125,7 +125,9 @@ final class UrlNetwork {
                 nanos,
                 TimeUnit.NANOSECONDS);
         InstanceProcess to = port.process;
-        to.pod.calledMillis = millis.getAsLong();
+        if (name.equals(Report.CALL)) {
+            to.pod.calledMillis = millis.getAsLong();
+        }
         Runnable serve = () -> port.answer(name, request).whenComplete((answer, failure) -> {
             Runnable seen = failure == null && name.equals(Report.CALL) ? rules.answers(to, answer, from) : () -> {};
             Runnable complete = () -> {
