@@ -173,6 +173,12 @@ public final class RaftCore {
         return proposeConfChange(EntryType.CONF_CHANGE_V2, change.encode());
     }
 
+    /** Returns whether this leader refuses configuration changes until it has applied the entries of earlier terms. */
+    public boolean mustApplyBeforeConfChange() {
+        long pending = state.pendingConfIndex();
+        return pending > appliedIndex() && !state.log().matches(term(), pending);
+    }
+
     private StepResult proposeConfChange(EntryType type, Bytes data) {
         return handle(Message.of(MessageType.PROPOSE)
                 .entries(List.of(new Entry(0, 0, type, data)))

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.core.Role;
 import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import java.util.List;
@@ -17,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member 1 leads at first, and member 3 forwards writes to it. */
 final class ForwardedProposalsTest {
+    private static final String APPLY = "quorate-raft-apply";
+
     private final ManualCluster cluster = new ManualCluster(3, false, null, true);
 
     @BeforeEach
@@ -43,10 +47,30 @@ final class ForwardedProposalsTest {
                 .toList();
     }
 
+    private List<Long> loggedChanges() {
+        return cluster.get(3).disk().entries().stream()
+                .filter(entry -> entry.type() == EntryType.CONF_CHANGE && entry.term() > 1)
+                .map(entry -> ConfChange.decode(entry.data()).nodeId())
+                .toList();
+    }
+
     private void transferTo(long target) {
         cluster.node(1).transferLeadership(target);
         cluster.settle();
         assertThat(cluster.core(target).role()).isEqualTo(Role.LEADER);
+    }
+
+    private void addLearner(long origin, long id) {
+        ConfChange change = new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, id, Bytes.EMPTY);
+        cluster.node(origin).changeMembership(change, reason -> {});
+    }
+
+    private void electMember2WithAnUnappliedWrite() {
+        cluster.hang(2, APPLY);
+        write(1);
+        cluster.settle();
+        transferTo(2);
+        assertThat(cluster.core(2).appliedIndex()).isLessThan(cluster.core(2).commitIndex() - 1);
     }
 
     @ParameterizedTest
@@ -138,11 +162,79 @@ final class ForwardedProposalsTest {
 
     @Test
     void retriesAConfigurationChange() {
-        cluster.node(3)
-                .changeMembership(new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, 4, Bytes.EMPTY), reason -> {});
+        addLearner(3, 4);
         intercept();
         transferTo(2);
         assertThat(cluster.core(2).confState().learners()).containsExactly(4L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    void keepsAChangeUntilANewLeaderHasAppliedTheEntriesOfEarlierTerms(long origin) {
+        electMember2WithAnUnappliedWrite();
+        addLearner(origin, 4);
+        cluster.settle();
+        cluster.resume(2);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void discardsAChangeThatCompetesWithAnUnappliedOne(long origin) {
+        cluster.hang(1, APPLY);
+        addLearner(3, 4);
+        cluster.settle();
+        addLearner(origin, 5);
+        cluster.settle();
+        cluster.resume(1);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void discardsAWaitingChangeIfAnEarlierTermHasAnother() {
+        cluster.hang(2, APPLY);
+        long commit = cluster.core(1).commitIndex();
+        addLearner(1, 4);
+        cluster.node(1).transferLeadership(2);
+        // A member that knows of a committed change does not campaign before it has applied it.
+        cluster.settle(message -> message.from() != 1 || message.commit() <= commit);
+        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
+        addLearner(2, 5);
+        cluster.settle();
+        cluster.resume(2);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void appendsAWaitingChangeOnceIfItsLeaderIsReplaced() {
+        electMember2WithAnUnappliedWrite();
+        addLearner(3, 4);
+        cluster.settle();
+        cluster.node(2).transferLeadership(1);
+        cluster.settle();
+        cluster.resume(2);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void discardsAChangeThatCompetesWithAnUncommittedOne() {
+        addLearner(3, 4);
+        addLearner(3, 5);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void appendsAChangeAfterEarlierWrites() {
+        write(1);
+        write(2); // waits for the disk of the leader
+        addLearner(3, 4);
+        cluster.settle();
+        assertThat(cluster.get(3).disk().entries()).last().returns(EntryType.CONF_CHANGE, Entry::type);
     }
 
     @Test
