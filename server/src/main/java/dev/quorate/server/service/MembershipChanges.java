@@ -189,8 +189,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Waits until the Raft node has recorded the change as applied. Until then it would not append the next
-     * configuration change.
+     * Waits until the Raft node has recorded the change as applied. Until then it would drop the next configuration
+     * change.
      */
     private CompletableFuture<Void> awaitRaftApplied(long index) {
         return delays.until(() -> consensus.status().appliedIndex() >= index || proposals.isStopped());
