@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.node.ProposalQueue.Change;
 import dev.quorate.raft.node.ProposalQueue.Proposal;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.Message;
@@ -132,6 +133,12 @@ final class ForwardedProposals {
         Iterator<Key> keys = sent.keySet().iterator();
         bytes -= keys.next().data.length();
         keys.remove();
+    }
+
+    /** Gives up the configuration changes, and keeps the commands. */
+    void forgetChanges() {
+        sent.values().removeIf(one -> one.proposal() instanceof Change);
+        bytes = sent.keySet().stream().mapToLong(key -> key.data.length()).sum();
     }
 
     /** Called when this member will not see all entries, as after a snapshot. */

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.core.Role;
 import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +24,7 @@ final class ForwardedProposalsTest {
     private static final String APPLY = "quorate-raft-apply";
 
     private final ManualCluster cluster = new ManualCluster(3, false, null, true);
+    private final List<DropReason> droppedChanges = new ArrayList<>();
 
     @BeforeEach
     void elect() {
@@ -62,7 +65,17 @@ final class ForwardedProposalsTest {
 
     private void addLearner(long origin, long id) {
         ConfChange change = new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, id, Bytes.EMPTY);
-        cluster.node(origin).changeMembership(change, reason -> {});
+        cluster.node(origin).changeMembership(change, droppedChanges::add);
+    }
+
+    private void electMember2WithAnUnappliedChange() {
+        cluster.hang(2, APPLY);
+        long commit = cluster.core(1).commitIndex();
+        addLearner(1, 4);
+        cluster.node(1).transferLeadership(2);
+        // A member that knows of a committed change does not campaign before it has applied it.
+        cluster.settle(message -> message.from() != 1 || message.commit() <= commit);
+        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
     }
 
     private void electMember2WithAnUnappliedWrite() {
@@ -194,18 +207,58 @@ final class ForwardedProposalsTest {
 
     @Test
     void discardsAWaitingChangeIfAnEarlierTermHasAnother() {
-        cluster.hang(2, APPLY);
-        long commit = cluster.core(1).commitIndex();
-        addLearner(1, 4);
-        cluster.node(1).transferLeadership(2);
-        // A member that knows of a committed change does not campaign before it has applied it.
-        cluster.settle(message -> message.from() != 1 || message.commit() <= commit);
-        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
+        electMember2WithAnUnappliedChange();
         addLearner(2, 5);
         cluster.settle();
         cluster.resume(2);
         cluster.settle();
         assertThat(loggedChanges()).containsExactly(4L);
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT);
+    }
+
+    @Test
+    void doesNotPassAWaitingChangeOnToTheNextLeader() {
+        electMember2WithAnUnappliedChange();
+        addLearner(2, 5);
+        cluster.settle();
+        cluster.node(2).transferLeadership(1);
+        cluster.settle();
+        assertThat(cluster.core(1).role()).isEqualTo(Role.LEADER);
+        assertThat(loggedChanges()).containsExactly(4L);
+        assertThat(droppedChanges).containsExactly(DropReason.NOT_LEADER);
+    }
+
+    @Test
+    void doesNotRetryAChangeThatHasLostToAnother() {
+        addLearner(1, 4);
+        addLearner(3, 5);
+        cluster.settle();
+        transferTo(2);
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void retriesAWriteAlthoughAChangeWasApplied() {
+        write(1);
+        intercept();
+        addLearner(1, 4);
+        cluster.settle();
+        transferTo(2);
+        assertThat(logged()).containsExactly(1L);
+    }
+
+    @Test
+    void dropsAChangeThatHasWaitedForTheRequestTimeout() {
+        electMember2WithAnUnappliedWrite();
+        addLearner(2, 4);
+        for (int i = 0; i <= ManualCluster.REQUEST_TICKS; i++) {
+            cluster.tickAll();
+            cluster.settle();
+        }
+        cluster.resume(2);
+        cluster.settle();
+        assertThat(loggedChanges()).isEmpty();
+        assertThat(droppedChanges).containsExactly(DropReason.NO_LEADER);
     }
 
     @Test
