@@ -173,10 +173,14 @@ public final class RaftCore {
         return proposeConfChange(EntryType.CONF_CHANGE_V2, change.encode());
     }
 
+    /** Returns whether this member leads, and its log may have a configuration change that it has not applied. */
+    public boolean mayHavePendingConfChange() {
+        return state.pendingConfIndex() > appliedIndex();
+    }
+
     /** Returns whether this leader refuses configuration changes until it has applied the entries of earlier terms. */
     public boolean mustApplyBeforeConfChange() {
-        long pending = state.pendingConfIndex();
-        return pending > appliedIndex() && !state.log().matches(term(), pending);
+        return mayHavePendingConfChange() && !state.log().matches(term(), state.pendingConfIndex());
     }
 
     private StepResult proposeConfChange(EntryType type, Bytes data) {

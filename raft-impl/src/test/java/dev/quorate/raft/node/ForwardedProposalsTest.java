@@ -225,7 +225,28 @@ final class ForwardedProposalsTest {
         cluster.settle();
         assertThat(cluster.core(1).role()).isEqualTo(Role.LEADER);
         assertThat(loggedChanges()).containsExactly(4L);
-        assertThat(droppedChanges).containsExactly(DropReason.NOT_LEADER);
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT);
+    }
+
+    @Test
+    void doesNotPassACompetingChangeOnAfterATransfer() {
+        cluster.hang(1, APPLY);
+        addLearner(1, 4);
+        cluster.settle();
+        cluster.node(1).transferLeadership(2);
+        addLearner(1, 5);
+        cluster.settle();
+        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
+        assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void passesAChangeWithoutACompetitorOnAfterATransfer() {
+        cluster.node(1).transferLeadership(2);
+        addLearner(1, 4);
+        cluster.settle();
+        assertThat(cluster.core(2).role()).isEqualTo(Role.LEADER);
+        assertThat(loggedChanges()).containsExactly(4L);
     }
 
     @Test

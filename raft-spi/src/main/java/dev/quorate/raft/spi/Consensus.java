@@ -29,7 +29,7 @@ public interface Consensus extends AutoCloseable {
         NOT_LEADER,
         /** The limit for uncommitted bytes is reached. */
         OVERLOADED,
-        /** No leader has answered a read in time, or another configuration change has overtaken this one. */
+        /** No leader has answered a read in time, or a configuration change may compete with another one. */
         TIMEOUT,
         /** The log was closed or has failed. */
         STOPPED
