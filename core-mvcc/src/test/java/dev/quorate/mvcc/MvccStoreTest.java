@@ -343,6 +343,9 @@ class MvccStoreTest {
         assertThat(pages.get(1).more()).isTrue();
         assertThat(pages.get(1).count()).isEqualTo(30);
         assertThat(pages(RangeRequest.builder(ALL).limit(10).build(), 1 << 20)).hasSize(1);
+        assertThat(pages(RangeRequest.builder(ALL).limit(-1).build(), 1 << 20))
+                .extracting(page -> page.kvs().size())
+                .containsExactly(10, 20);
         assertThat(pages(RangeRequest.builder(ALL).limit(30).build(), 1 << 20)
                         .get(1)
                         .more())

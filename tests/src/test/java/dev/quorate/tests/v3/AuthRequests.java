@@ -123,9 +123,11 @@ public final class AuthRequests {
                 : add(user, password(user));
     }
 
+    /** A user whose password was changed to the empty one cannot log in. For root, nobody could undo that. */
     private Request changePassword() {
         String user = user();
-        return changePassword(user, password(user));
+        String password = password(user);
+        return changePassword(user, password.isEmpty() && user.equals(ROOT) ? "two" : password);
     }
 
     private Request deleteUser() {

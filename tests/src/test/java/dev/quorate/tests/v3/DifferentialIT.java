@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>the size of responses with many past events, which Quorate limits, and how events of other watchers on the same
  *       stream are batched meanwhile;
  *   <li>whether new events of several revisions share a response, which Quorate allows while many responses wait;
+ *   <li>streamed ranges with a negative limit, which Quorate sends in pages like those without a limit;
  *   <li>server reflection, which etcd does not offer.
  * </ul>
  */

@@ -133,11 +133,12 @@ final class KvRequests {
 
     /**
      * Returns a range request for the streaming method. It has no sort target without an order, because real etcd
-     * accepts such requests and then returns keys in random order.
+     * accepts such requests and then returns keys in random order. It has no negative limit, with which real etcd sends
+     * the whole range in one message.
      */
     RangeRequest streamed() {
         RangeRequest range = range();
-        RangeRequest.Builder plain = range.toBuilder();
+        RangeRequest.Builder plain = range.toBuilder().setLimit(Math.max(0, range.getLimit()));
         if (range.getSortOrderValue() == 0 || dice.oneIn(2)) {
             plain.clearSortTarget().clearSortOrder();
         }
