@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
+import dev.quorate.QuorateBuilder;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuorateTestTest {
     /** An election on a machine that stalls could fail a write. */
     static final String STEADY = "election-timeout=10000";
+
+    /** Under emulation, the first connection of a JVM takes longer than the default timeout. */
+    private static QuorateBuilder client(String url) {
+        return Quorate.builder(url).timeLimit(Duration.ofMinutes(2));
+    }
 
     @BeforeEach
     void prepare(Quorate store) {
@@ -59,7 +66,7 @@ class QuorateTestTest {
 
     @Test
     void servesTheSameStoreAtTheEndpoint(@Endpoint URI endpoint) {
-        try (Quorate remote = Quorate.open(endpoint.toString())) {
+        try (Quorate remote = client(endpoint.toString()).open()) {
             assertThat(remote.get("outer")).isPresent();
         }
     }
@@ -73,7 +80,7 @@ class QuorateTestTest {
 
         assertThat(all).doesNotHaveDuplicates().hasSize(3).element(1).isEqualTo(member.endpoint());
         for (String url : List.of(text, all.get(1).toString())) {
-            try (Quorate remote = Quorate.open(url)) {
+            try (Quorate remote = client(url).open()) {
                 assertThat(remote.get("outer")).isPresent();
             }
         }
@@ -89,16 +96,16 @@ class QuorateTestTest {
     @Tag("slow")
     void servesTlsAndUsers(@Endpoint URI endpoint, TestCertificate certificate) throws IOException {
         String url = endpoint.toString();
-        try (Quorate ada = Quorate.builder(url)
+        try (Quorate ada = client(url)
                         .trust(certificate.file())
                         .user("ada", "secret")
                         .open();
-                Quorate root = Quorate.builder(url)
+                Quorate root = client(url)
                         .trust(certificate.trustManager())
                         .user("root", "top")
                         .open();
                 Quorate anonymous =
-                        Quorate.builder(url).trust(certificate.file()).open()) {
+                        client(url).trust(certificate.file()).open()) {
             assertThat(ada.get("outer")).isPresent();
             assertThatThrownBy(() -> ada.get("other")).hasMessageContaining("permission denied");
             assertThatThrownBy(() -> anonymous.get("outer")).hasMessageContaining("user name is empty");
