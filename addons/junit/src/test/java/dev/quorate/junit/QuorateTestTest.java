@@ -104,8 +104,7 @@ class QuorateTestTest {
                         .trust(certificate.trustManager())
                         .user("root", "top")
                         .open();
-                Quorate anonymous =
-                        client(url).trust(certificate.file()).open()) {
+                Quorate anonymous = client(url).trust(certificate.file()).open()) {
             assertThat(ada.get("outer")).isPresent();
             assertThatThrownBy(() -> ada.get("other")).hasMessageContaining("permission denied");
             assertThatThrownBy(() -> anonymous.get("outer")).hasMessageContaining("user name is empty");
