@@ -8,10 +8,10 @@ import math
 import re
 import statistics
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, TARGETS, Figure
+from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, SAME_LOAD, TARGETS, Figure
 from benchmark_rows import PARTS
 from benchmark_sides import UNKNOWN
 from pair import Figures
@@ -192,8 +192,11 @@ def worse(result: Figures) -> str:
 
 
 def headlines(result: Figures) -> str:
-    """The table of the README."""
+    """The table of the README. Where etcd was faster with the same load in another row, that result counts."""
     lines = [line for name in HEADLINES for line in compare(result) if line.name == name]
+    for i, line in enumerate(lines):
+        if line.name in SAME_LOAD:
+            lines[i] = replace(line, other=max(line.other, median(result, SAME_LOAD[line.name], "etcd")))
     rows = [[line.workload, line.figure.label, *line.marked_amounts()] for line in lines]
     return caption(result, name_commits=False) + table(["Workload", "Metric", "etcd", "Quorate"], rows)
 
