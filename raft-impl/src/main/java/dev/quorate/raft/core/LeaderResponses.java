@@ -27,10 +27,17 @@ final class LeaderResponses {
         progress.recentActive(true);
         if (response.reject()) {
             handleRejection(response, progress);
-        } else if (progress.maybeUpdate(response.index())
-                || (progress.match() == response.index() && progress.state() == ProgressState.PROBE)) {
+        } else if (progress.maybeUpdate(response.index()) || endsProbing(response, progress)) {
             handleAcknowledgement(response, progress);
         }
+    }
+
+    /**
+     * The response to a message of an earlier term has the index 0, and says nothing about the follower's log. Unlike
+     * etcd, a new leader therefore does not continue from there, which would usually need a snapshot.
+     */
+    private static boolean endsProbing(Message response, Progress progress) {
+        return progress.state() == ProgressState.PROBE && progress.match() == response.index() && response.index() > 0;
     }
 
     /**

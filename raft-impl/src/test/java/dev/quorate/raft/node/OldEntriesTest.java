@@ -64,6 +64,22 @@ class OldEntriesTest {
     }
 
     @Test
+    void needsNoSnapshotAfterALateMessageOfAnEarlierTerm() {
+        write(50, message -> true);
+        List<Message> late = new ArrayList<>();
+        write(1, message -> message.to() != 3 || !late.add(message));
+        for (long leader = 1; leader <= 2; leader++) {
+            cluster.node(leader).transferLeadership(3 - leader);
+            cluster.settle(message -> message.from() != 3);
+        }
+        assertThat(cluster.core(3).leaderId()).isEqualTo(1);
+
+        cluster.inFlight().addAll(late);
+
+        assertCatchesUpWith(0);
+    }
+
+    @Test
     void needsOneSnapshotHoweverLongItTakes() {
         write(300, OldEntriesTest::without3);
         List<Message> transfer = new ArrayList<>();
