@@ -123,7 +123,7 @@ public final class AuthRequests {
                 : add(user, password(user));
     }
 
-    /** A user whose password was changed to the empty one cannot log in. For root, nobody could undo that. */
+    /** Never sets an empty password for root, because root then cannot log in for the rest of the run. */
     private Request changePassword() {
         String user = user();
         String password = password(user);
