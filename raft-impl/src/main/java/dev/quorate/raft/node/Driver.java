@@ -35,6 +35,7 @@ final class Driver {
     private final SlowFollowers slowFollowers;
     private final boolean keepsOnDisk;
     private final SnapshotRetries retries;
+    private final AppendRetries appendRetries = new AppendRetries();
     private final PeerTransport transport;
     private final ProposalQueue proposals;
     private final PendingReads reads;
@@ -184,6 +185,7 @@ final class Driver {
     void tick() {
         slowFollowers.tick(tail.firstIndex());
         retries.tick();
+        appendRetries.tick();
         snapshots.tick(config.times().tick(), core.appliedIndex());
     }
 
@@ -219,7 +221,7 @@ final class Driver {
                     requestSnapshot(message);
                 } else if (message.type() == MessageType.VOTE) {
                     voteRequests.add(message);
-                } else {
+                } else if (appendRetries.admit(message)) {
                     peerMessages = peerMessages.isEmpty() ? new ArrayList<>(messages.size()) : peerMessages;
                     peerMessages.add(ForwardedProposals.marked(message));
                 }

@@ -118,8 +118,9 @@ class OldEntriesTest {
     void sendsNoEndlessSnapshotsToASlowFollower() {
         storeBytes = 0;
         write(100, OldEntriesTest::without3);
+        int[] appends = {0};
         for (int i = 0; i < 3000; i++) { // five minutes
-            int[] appends = {i % 40 == 0 ? 1 : 0};
+            appends[0] = i % 40 == 0 ? 1 : appends[0];
             write(1, message -> message.to() != 3 || message.entries().isEmpty() || appends[0]-- > 0);
         }
         assertThat(snapshots).isBetween(2, 4);
