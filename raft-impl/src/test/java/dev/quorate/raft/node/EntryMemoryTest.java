@@ -70,6 +70,21 @@ final class EntryMemoryTest {
     }
 
     @Test
+    void aLargeShareDoesNotOverflowTheSendQueueOfAFollower() {
+        ManualCluster large = new ManualCluster(3, false, LogLimits.of(10_000, 5_000, 1 << 30));
+        large.elect(1);
+        int[] sentMebibytes = {0};
+        for (int i = 0; i < 40; i++) {
+            large.life(1).clients().write(large.node(1), 1 << 20);
+            large.settle(message -> {
+                sentMebibytes[0] += message.to() == 3 ? message.entries().size() : 0;
+                return message.to() != 3;
+            });
+        }
+        assertThat(sentMebibytes[0]).isEqualTo(32);
+    }
+
+    @Test
     void largeWritesLeaveRoomForSmallOnes() {
         cluster.hang(1, "quorate-raft-log");
         for (int bytes : new int[] {LARGE, 20_000, 100}) {
