@@ -241,6 +241,22 @@ final class ForwardedProposalsTest {
     }
 
     @Test
+    void doesNotPassOnACompetingChangeThatHasWaitedForAForwardedWrite() {
+        cluster.hang(2, APPLY);
+        cluster.node(2).propose(History.command(1, 1), reason -> {});
+        cluster.settle();
+        electMember2WithAnUnappliedChange();
+        addLearner(2, 5);
+        cluster.settle();
+        cluster.node(2).transferLeadership(1);
+        cluster.settle();
+        cluster.resume(2);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT);
+    }
+
+    @Test
     void passesAChangeWithoutACompetitorOnAfterATransfer() {
         cluster.node(1).transferLeadership(2);
         addLearner(1, 4);
