@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.Connections;
+import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;
@@ -21,6 +22,7 @@ import dev.quorate.server.runtime.MemberSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -48,6 +50,7 @@ final class MembershipChanges {
     private final Connections connections;
     private final AsyncDelays delays;
     private final ApplyCatchUp catchUp;
+    private final LinearizableReads reads;
     private final long memberId;
     private final boolean strict;
     private final int learnersMax;
@@ -58,6 +61,7 @@ final class MembershipChanges {
         this.proposals = replication.proposals();
         this.connections = replication.connections();
         this.catchUp = replication.catchUp();
+        this.reads = replication.reads();
         this.delays = delays;
         this.memberId = settings.memberId();
         this.strict = settings.config().cluster().strictReconfigCheck();
@@ -65,15 +69,28 @@ final class MembershipChanges {
     }
 
     CompletableFuture<List<Member>> add(Member member) {
-        EtcdException error = strict ? validateAdd(member) : null;
-        return error != null
-                ? rejected("rejecting member add request", member.id(), error)
-                : propose(
+        return checkStrictly("rejecting member add request", member.id(), () -> validateAdd(member))
+                .thenCompose(safe -> propose(
                         member.learner() ? ConfChange.Type.ADD_LEARNER_NODE : ConfChange.Type.ADD_NODE,
                         member.id(),
                         member.learner()
                                 ? MemberRecords.encodeLearner(member, learnersMax)
-                                : MemberRecords.encode(member));
+                                : MemberRecords.encode(member)));
+    }
+
+    /**
+     * Validates at once, so that a cluster without a quorum answers too. Validates again after a linearizable read,
+     * since this member may not have applied a change that another member has acknowledged.
+     */
+    private CompletableFuture<Void> checkStrictly(String message, long id, Supplier<@Nullable EtcdException> validate) {
+        if (!strict) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Supplier<CompletableFuture<Void>> check = () -> {
+            EtcdException error = validate.get();
+            return error == null ? CompletableFuture.completedFuture(null) : rejected(message, id, error);
+        };
+        return check.get().thenCompose(safe -> reads.confirm()).thenCompose(current -> check.get());
     }
 
     private @Nullable EtcdException validateAdd(Member member) {
@@ -88,10 +105,8 @@ final class MembershipChanges {
     }
 
     CompletableFuture<List<Member>> remove(long id) {
-        EtcdException error = strict ? validateRemove(id) : null;
-        return error != null
-                ? rejected("rejecting member remove request", id, error)
-                : propose(ConfChange.Type.REMOVE_NODE, id, Bytes.EMPTY);
+        return checkStrictly("rejecting member remove request", id, () -> validateRemove(id))
+                .thenCompose(safe -> propose(ConfChange.Type.REMOVE_NODE, id, Bytes.EMPTY));
     }
 
     private @Nullable EtcdException validateRemove(long id) {

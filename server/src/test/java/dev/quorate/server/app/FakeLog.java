@@ -109,6 +109,18 @@ public final class FakeLog implements Consensus {
         return () -> commands.forEach(command -> append(EntryType.NORMAL, command));
     }
 
+    /** Lets the leader have a change that this member has not received. Running the result delivers it. */
+    public synchronized Runnable miss(ConfChange change) {
+        leaderCommit = status.appliedIndex() + 1;
+        hold(); // the member's own proposals must not take that index
+        return () -> {
+            synchronized (this) {
+                resume();
+                append(EntryType.CONF_CHANGE, change.encode());
+            }
+        };
+    }
+
     @Override
     public void changeMembership(ConfChange change, DropListener listener) {
         append(EntryType.CONF_CHANGE, change.encode());

@@ -128,6 +128,27 @@ class ClusterServiceTest {
     }
 
     @Test
+    void checksChangesAgainstOneThatAnotherMemberHasAcknowledged() {
+        Cluster cluster = cluster(voter(1), voter(2), voter(3), voter(4));
+        test.connect(2, 3);
+        test.log.lead(2);
+        Runnable catchUp = test.log.miss(new ConfChange(0, ConfChange.Type.REMOVE_NODE, 3, Bytes.EMPTY));
+        var removal = cluster.memberRemove(2);
+        var addition = cluster.memberAdd(List.of("http://e:1"), false);
+        catchUp.run();
+        fails(removal, EtcdError.UNHEALTHY);
+        fails(addition, EtcdError.UNHEALTHY);
+        assertThat(test.membership().members()).extracting(Member::id).containsExactly(1L, 2L, 4L);
+    }
+
+    @Test
+    void rejectsAnUnsafeChangeWithoutWaitingForALeader() {
+        Cluster cluster = cluster(voter(1), voter(2), voter(3));
+        test.log.lead(0);
+        fails(cluster.memberAdd(List.of("http://d:1"), false), EtcdError.UNHEALTHY);
+    }
+
+    @Test
     void skipsQuorumChecksWithoutStrictReconfigCheck() {
         test.close();
         test = new TestMember(false, voter(1), unstarted(2), unstarted(3));
