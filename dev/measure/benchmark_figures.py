@@ -144,5 +144,5 @@ HEADLINES = (
     "idle.disk",
     "killed.time",
 )
-# etcd needs no warm-up, and is slower after one. The README compares a warm Quorate with etcd's higher rate.
+# etcd needs no warm-up, and can be slower after one. The README compares a warm Quorate with etcd's higher rate.
 SAME_LOAD = {"three-put100.throughput": "three-first.throughput"}
