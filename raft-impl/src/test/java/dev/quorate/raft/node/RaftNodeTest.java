@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.simulation.SimulatedWorker;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Consensus.DropReason;
@@ -27,17 +28,18 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class RaftNodeTest {
     private static final long SELF = 7;
+    private static final String LOG = "quorate-raft-log";
+    private static final String APPLY = "quorate-raft-apply";
     private static final NodeTimes TIMES = NodeTimes.of(100, 1000, true, true);
     private static final Entry FIRST = confChange(1, 1, SELF);
 
@@ -70,6 +74,8 @@ final class RaftNodeTest {
     private final SlowLog log = new SlowLog();
     private final Machine machine = new Machine();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
+    private final Map<String, SimulatedWorker> simulated = new HashMap<>();
+    private Workers workers = Workers.THREADS;
     private @Nullable RaftNode running;
 
     private static Entry confChange(long term, long index, long memberId) {
@@ -95,7 +101,7 @@ final class RaftNodeTest {
                 new NoPeers(),
                 (interval, task) -> () -> {},
                 bound -> 0,
-                Workers.THREADS,
+                workers,
                 new FailureListener(failures));
         try {
             RaftNode node = RaftNode.start(config, stored, ports);
@@ -371,22 +377,39 @@ final class RaftNodeTest {
         return Objects.requireNonNull(running);
     }
 
-    /** The log thread persists votes, so it only applies entries that are known to be short. */
+    /**
+     * The log thread persists votes, so it only applies entries that are known to be short. The threads are simulated,
+     * because a real log thread applies nothing if it finishes its write while the proposer still drains the mailbox.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void appliesLongEntriesOnTheApplyThread(boolean isShort) throws InterruptedException {
+    void appliesLongEntriesOnTheApplyThread(boolean isShort) {
         log.resume();
         machine.startAt(1);
-        machine.isShort = isShort;
+        machine.isShort = entry -> isShort;
+        workers = this::simulate;
         RaftNode node = start();
-        for (int index = 3; index < 100; index++) {
-            node.propose(Bytes.utf8("a"), reason -> {});
-            machine.awaitApplied(index);
-        }
-        if (isShort) {
-            assertThat(machine.threads).contains("quorate-raft-log");
-        } else {
-            assertThat(machine.threads).containsOnly("quorate-raft-apply");
+        runUntilIdle(LOG);
+        runUntilIdle(APPLY);
+
+        node.propose(Bytes.utf8("a"), reason -> {});
+
+        runUntilIdle(LOG);
+        assertThat(machine.appliedIndex()).isEqualTo(isShort ? 3 : 2);
+        runUntilIdle(APPLY);
+        assertThat(machine.appliedIndex()).isEqualTo(3);
+    }
+
+    private Workers.Worker simulate(String name, Runnable work) {
+        SimulatedWorker worker = new SimulatedWorker(name, work);
+        simulated.put(name, worker);
+        return worker;
+    }
+
+    private void runUntilIdle(String name) {
+        SimulatedWorker worker = Objects.requireNonNull(simulated.get(name));
+        while (worker.isReady()) {
+            worker.run();
         }
     }
 
@@ -479,9 +502,8 @@ final class RaftNodeTest {
         private CountDownLatch gate = new CountDownLatch(0);
         private long appliedIndex;
         private volatile long durable;
-        private volatile boolean isShort;
+        private volatile Predicate<Entry> isShort = entry -> false;
         private volatile CountDownLatch storageGate = new CountDownLatch(0);
-        private final Set<String> threads = ConcurrentHashMap.newKeySet();
 
         synchronized void startAt(long index) {
             appliedIndex = index;
@@ -502,7 +524,6 @@ final class RaftNodeTest {
         @Override
         public List<Long> apply(List<Entry> entries) {
             await(gate());
-            threads.add(Thread.currentThread().getName());
             synchronized (this) {
                 applied.addAll(entries);
                 appliedIndex = entries.get(entries.size() - 1).index();
@@ -513,7 +534,7 @@ final class RaftNodeTest {
 
         @Override
         public boolean isShort(Entry entry) {
-            return isShort;
+            return isShort.test(entry);
         }
 
         @Override

@@ -12,7 +12,13 @@ public final class SimulatedWorker implements Workers.Worker {
     private boolean running;
     private boolean stopped;
 
-    SimulatedWorker(String name, Runnable work) {
+    /**
+     * Creates a thread that is not started yet.
+     *
+     * @param name name of the thread
+     * @param work the task of the thread
+     */
+    public SimulatedWorker(String name, Runnable work) {
         this.name = name;
         this.work = work;
     }
