@@ -138,7 +138,10 @@ final class ApplyStage {
     void runIfShort() {
         Work waiting = next.get();
         while (waiting != null && waiting.isShort(stateMachine)) {
-            work();
+            // The apply thread may have taken this work meanwhile, and the next one may be long.
+            if (next.compareAndSet(waiting, null)) {
+                run(waiting);
+            }
             waiting = next.get();
         }
         if (waiting != null) {
@@ -154,7 +157,10 @@ final class ApplyStage {
     }
 
     private void work() {
-        Work work = next.getAndSet(null);
+        run(next.getAndSet(null));
+    }
+
+    private void run(@Nullable Work work) {
         if (work == null || failed) {
             return;
         }

@@ -400,6 +400,31 @@ final class RaftNodeTest {
         assertThat(machine.appliedIndex()).isEqualTo(3);
     }
 
+    /** While the log thread examines a short batch, the apply thread finishes it and is offered a long one. */
+    @Test
+    void appliesOnlyTheExaminedBatchOnTheLogThread() {
+        Entry shortEntry = command(1, 1, "short");
+        Entry longEntry = command(1, 2, "long");
+        ApplyStage stage = new ApplyStage(machine, this::simulate, done -> {}, failures::add);
+        stage.start();
+        stage.offer(new ApplyStage.Batch(List.of(shortEntry)));
+        stage.wake();
+        machine.isShort = entry -> {
+            if (entry.equals(longEntry)) {
+                return false;
+            }
+            runUntilIdle(APPLY);
+            stage.offer(new ApplyStage.Batch(List.of(longEntry)));
+            return true;
+        };
+
+        stage.runIfShort();
+
+        assertThat(machine.applied()).containsExactly(shortEntry);
+        runUntilIdle(APPLY);
+        assertThat(machine.applied()).containsExactly(shortEntry, longEntry);
+    }
+
     private Workers.Worker simulate(String name, Runnable work) {
         SimulatedWorker worker = new SimulatedWorker(name, work);
         simulated.put(name, worker);
