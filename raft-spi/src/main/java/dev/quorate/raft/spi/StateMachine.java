@@ -29,6 +29,8 @@ public interface StateMachine {
      * Returns whether an entry can be applied within microseconds. Raft may then call {@link #apply} on the thread that
      * writes the log. This saves a thread switch for a single write, but delays votes until the entry is applied.
      *
+     * <p>This method may be called while another thread runs {@link #apply}.
+     *
      * @param entry an entry that will be applied
      * @return false if it takes longer or the time is unknown
      */
