@@ -95,7 +95,9 @@ enum SurroundingFault {
             Member member = all.member(victim);
             Disk disk = all.disk(victim);
             // A member without room for a snapshot stays up, and catches up when there is room again.
-            String waitsForRoom = "failed to save incoming database snapshot.*" + disk.failure();
+            // It refuses the snapshot because of its announced size, or fails while it writes the file.
+            String waitsForRoom = "failed to save incoming database snapshot.*"
+                    + "(does not fit on the disk.*enlarge the volume|" + disk.failure() + ")";
             disk.fill(member);
             all.workload().write(lagging(victim), "large", 100_000);
             if (random.nextBoolean()) {
