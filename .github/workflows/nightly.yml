@@ -15,6 +15,7 @@ jobs:
     timeout-minutes: 350
     env:
       ETCD_PEERS: /opt/etcd-peers
+      QUORATE_TEST_S3_TOOLS: /opt/s3/bin
       CACHED: |
         /opt/etcd-peers
         /root/.m2/repository
@@ -22,6 +23,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2
+      - uses: mamba-org/setup-micromamba@v2
+      - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache/restore@v4
         id: cache
