@@ -115,7 +115,9 @@ final class Client {
                 return;
             }
             recorded.add(new RecordedRequest(request, null, revisionMin));
-            connection.onUnknownOutcome(e);
+            if (!isCompactionOnAFullDisk(request, e)) {
+                connection.onUnknownOutcome(e);
+            }
             return;
         }
         recorded.add(new RecordedRequest(request, response, revisionMin));
@@ -137,6 +139,13 @@ final class Client {
         return e.getStatus().getCode() == Status.Code.OUT_OF_RANGE
                 || e.getStatus().getCode() == Status.Code.NOT_FOUND
                 || e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+    }
+
+    /** A physical compaction syncs the store, so its caller gets the error with which the member then stops. */
+    private static boolean isCompactionOnAFullDisk(Message request, StatusRuntimeException e) {
+        return request instanceof CompactionRequest compaction
+                && compaction.getPhysical()
+                && e.toString().matches("(?is).*(no space left on device|file too large).*");
     }
 
     static @Nullable ResponseHeader header(Message response) {
