@@ -34,6 +34,13 @@ public final class OpenParts implements AutoCloseable {
         throw failure.apply("the member was closed during start-up");
     }
 
+    /** Runs a short task unless the parts are closed. No part is closed while it runs. */
+    public synchronized void runIfOpen(Runnable task) {
+        if (!closed) {
+            task.run();
+        }
+    }
+
     public synchronized boolean isClosed() {
         return closed;
     }
