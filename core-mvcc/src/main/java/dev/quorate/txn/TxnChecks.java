@@ -3,6 +3,7 @@ package dev.quorate.txn;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
@@ -72,26 +73,26 @@ public final class TxnChecks {
 
     /** Checks a transaction, including nested ones. */
     public void check(TxnRequest request) {
-        check(request, opsMax);
+        check(request, opsMax, 0);
         Branch.of(request.success());
         Branch.of(request.failure());
     }
 
-    private void check(TxnRequest request, int budget) {
+    private void check(TxnRequest request, int budget, int depth) {
         int ops = Math.max(
                 request.compares().size(),
                 Math.max(request.success().size(), request.failure().size()));
-        if (ops > budget) {
+        if (ops > budget || depth > KvMessages.TXN_DEPTH_MAX) { // no member could decode a deeper entry
             throw EtcdError.TOO_MANY_OPS.exception();
         }
         for (Compare compare : request.compares()) {
             checkKey(compare.range().key());
         }
-        check(request.success(), budget - ops);
-        check(request.failure(), budget - ops);
+        check(request.success(), budget - ops, depth);
+        check(request.failure(), budget - ops, depth);
     }
 
-    private void check(List<RequestOp> ops, int budget) {
+    private void check(List<RequestOp> ops, int budget, int depth) {
         for (RequestOp op : ops) {
             if (op instanceof RangeRequest range) {
                 check(range);
@@ -100,7 +101,7 @@ public final class TxnChecks {
             } else if (op instanceof DeleteRangeRequest delete) {
                 check(delete);
             } else if (op instanceof TxnRequest txn) {
-                check(txn, budget);
+                check(txn, budget, depth + 1);
             } else {
                 throw EtcdError.KEY_NOT_FOUND.exception();
             }

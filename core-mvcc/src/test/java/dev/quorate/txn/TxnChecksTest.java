@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -20,6 +21,9 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.Commands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -141,6 +145,21 @@ class TxnChecksTest {
             checked++;
         }
         assertThat(checked).isEqualTo(600);
+    }
+
+    @Test
+    void rejectsATransactionThatIsNestedTooDeeplyToBeDecoded() {
+        TxnChecks generous = new TxnChecks(10_000);
+        TxnRequest txn = new TxnRequest(List.of(), List.of(), List.of());
+        for (int depth = 0; depth < KvMessages.TXN_DEPTH_MAX; depth++) {
+            txn = new TxnRequest(List.of(), List.of(txn), List.of());
+        }
+        generous.check(txn);
+        assertThat(Commands.decode(Commands.encode(CommandHeader.of(1), new Command.Txn(txn)))
+                        .command())
+                .isInstanceOf(Command.Txn.class);
+        TxnRequest deeper = new TxnRequest(List.of(), List.of(), List.of(txn));
+        assertRejected(() -> generous.check(deeper), EtcdError.TOO_MANY_OPS);
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class KvMessages {
     /**
      * Bounds the recursion of decoders. The server refuses much smaller transactions, by their number of operations.
      */
-    private static final int TXN_DEPTH_MAX = 1000;
+    public static final int TXN_DEPTH_MAX = 1000;
 
     private static final int RANGE_END_OF_COMPARE = 64;
 
