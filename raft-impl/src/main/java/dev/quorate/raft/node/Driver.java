@@ -167,7 +167,7 @@ final class Driver {
     void installed(ApplyStage.Installed installed) {
         applyQueue.done();
         applyQueue.installed(installed.snapshot());
-        proposals.snapshotInstalled();
+        proposals.snapshotInstalled(installed.snapshot().index());
         LOG.atInfo().addKeyValue("snapshot-index", installed.snapshot().index()).log("applied snapshot");
         if (!applyQueue.isInstalling()) {
             List<Message> held = deferredResponses;

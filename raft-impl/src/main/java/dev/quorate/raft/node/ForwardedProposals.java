@@ -7,6 +7,7 @@ import dev.quorate.raft.node.ProposalQueue.Proposal;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,6 +31,7 @@ final class ForwardedProposals {
     private final Map<Key, Sent> sent = new LinkedHashMap<>(); // in the order of forwarding
     private final IdentityHashMap<Proposal, Long> retried = new IdentityHashMap<>(); // with the first attempt's tick
     private long markedTerm; // the latest term whose leader has said that it checks the term of a proposal
+    private long comparingTerm; // the same for the checked index of a configuration change
     private long term; // of all proposals in sent
     private long bytes;
     private long now; // ticks since the start
@@ -59,9 +61,15 @@ final class ForwardedProposals {
         this.waitTicksMax = waitTicksMax;
     }
 
-    /** Lets an outgoing message of a leader say that this leader checks the term of a proposal. */
+    /**
+     * Lets an outgoing message of a leader say that this leader checks the term of a proposal. The field
+     * {@code reject}, which is otherwise unused in these messages, says that it also compares the checked index of a
+     * change.
+     */
     static Message marked(Message message) {
-        return isOfLeader(message) ? message.toBuilder().rejectHint(CHECKS_TERM).build() : message;
+        return isOfLeader(message)
+                ? message.toBuilder().rejectHint(CHECKS_TERM).reject(true).build()
+                : message;
     }
 
     private static boolean isOfLeader(Message message) {
@@ -72,6 +80,7 @@ final class ForwardedProposals {
     void received(Message message) {
         if (message.rejectHint() == CHECKS_TERM && isOfLeader(message)) {
             markedTerm = Math.max(markedTerm, message.term());
+            comparingTerm = message.reject() ? Math.max(comparingTerm, message.term()) : comparingTerm;
         }
     }
 
@@ -135,10 +144,23 @@ final class ForwardedProposals {
         keys.remove();
     }
 
-    /** Gives up the configuration changes, and keeps the commands. */
-    void forgetChanges() {
-        sent.values().removeIf(one -> one.proposal() instanceof Change);
-        bytes = sent.keySet().stream().mapToLong(key -> key.data.length()).sum();
+    /**
+     * Gives up the configuration changes whose check has not seen the change at an index.
+     *
+     * @return those that will never be committed; the outcome of the others is unknown
+     */
+    List<Change> supersedeChanges(long index) {
+        List<Change> rejected = new ArrayList<>();
+        for (Iterator<Sent> all = sent.values().iterator(); all.hasNext(); ) {
+            if (all.next().proposal() instanceof Change change && change.checkedIndex() < index) {
+                all.remove();
+                bytes -= change.data().length();
+                if (change.isChecked() && comparingTerm == term) {
+                    rejected.add(change);
+                }
+            }
+        }
+        return rejected;
     }
 
     /** Called when this member will not see all entries, as after a snapshot. */

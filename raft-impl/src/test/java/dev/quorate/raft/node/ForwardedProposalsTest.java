@@ -68,6 +68,11 @@ final class ForwardedProposalsTest {
         cluster.node(origin).changeMembership(change, droppedChanges::add);
     }
 
+    private void addCheckedLearner(long origin, long id, long checkedIndex) {
+        ConfChange change = new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, id, Bytes.EMPTY);
+        cluster.node(origin).changeCheckedMembership(change, checkedIndex, 0, droppedChanges::add);
+    }
+
     private void electMember2WithAnUnappliedChange() {
         cluster.hang(2, APPLY);
         long commit = cluster.core(1).commitIndex();
@@ -203,6 +208,59 @@ final class ForwardedProposalsTest {
         cluster.resume(1);
         cluster.settle();
         assertThat(loggedChanges()).containsExactly(4L);
+    }
+
+    @Test
+    void rejectsACheckedChangeThatArrivesAfterAnotherWasApplied() {
+        addCheckedLearner(3, 5, cluster.core(3).appliedIndex());
+        List<Message> late = intercept();
+        addLearner(1, 4);
+        cluster.settle();
+        cluster.inFlight().addAll(late);
+        cluster.settle();
+        assertThat(late).hasSize(1);
+        assertThat(loggedChanges()).containsExactly(4L);
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void dropsAChangeThatWasCheckedBeforeAnotherWasApplied(long origin) {
+        long checkedIndex = cluster.core(origin).appliedIndex();
+        addLearner(1, 4);
+        cluster.settle();
+        addCheckedLearner(origin, 5, checkedIndex);
+        ConfChange inTerm = new ConfChange(0, ConfChange.Type.ADD_LEARNER_NODE, 6, Bytes.EMPTY);
+        cluster.node(1)
+                .changeCheckedMembership(inTerm, checkedIndex, cluster.core(1).term(), droppedChanges::add);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L);
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT, DropReason.TIMEOUT);
+    }
+
+    @Test
+    void keepsAChangeWhoseCheckHasSeenOneThatTheLeaderHasNotApplied() {
+        cluster.hang(1, APPLY);
+        addLearner(1, 4);
+        cluster.settle();
+        addCheckedLearner(3, 5, cluster.core(3).appliedIndex());
+        cluster.settle();
+        cluster.resume(1);
+        cluster.settle();
+        assertThat(loggedChanges()).containsExactly(4L, 5L);
+        assertThat(droppedChanges).isEmpty();
+    }
+
+    @Test
+    void leavesTheOutcomeOfACheckedChangeOpenIfTheLeaderMayIgnoreTheIndex() {
+        ForwardedProposals forwarded = new ForwardedProposals(10);
+        forwarded.received(
+                Message.of(MessageType.HEARTBEAT).term(2).rejectHint(1).build()); // as release 0.0.6 sends it
+        ConfChange change = new ConfChange(0, ConfChange.Type.REMOVE_NODE, 2, Bytes.EMPTY);
+        forwarded.add(new ProposalQueue.Change(change, 7, ProposalQueue.ANY_TERM, droppedChanges::add), 2);
+        assertThat(forwarded.isCheckedIn(2)).isTrue();
+        assertThat(forwarded.supersedeChanges(8)).isEmpty();
+        assertThat(forwarded.bytes()).isZero();
     }
 
     @Test

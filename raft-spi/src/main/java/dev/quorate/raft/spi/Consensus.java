@@ -113,6 +113,25 @@ public interface Consensus extends AutoCloseable {
     }
 
     /**
+     * Proposes a configuration change that the caller has checked against the configuration at an applied index. The
+     * change is not appended if the log has another change after that index, since both together could cost the quorum.
+     * It is then dropped with {@link DropReason#TIMEOUT} if this member learns of it, and the caller may check again.
+     *
+     * <p>The default ignores the index, and so does a leader that runs etcd or a release up to 0.0.6.
+     *
+     * @param checkedIndex an index that the state machine had applied before the check; 0 for a change without a check
+     * @param term as for {@link #changeMembershipInTerm}; 0 for any leader
+     * @param listener called if the change is dropped
+     */
+    default void changeCheckedMembership(ConfChange change, long checkedIndex, long term, DropListener listener) {
+        if (term == 0) {
+            changeMembership(change, listener);
+        } else {
+            changeMembershipInTerm(change, term, listener);
+        }
+    }
+
+    /**
      * Transfers leadership, or asks the leader to do so. The attempt ends after an election timeout; {@link #status}
      * shows whether it has succeeded.
      */
