@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class MemberIds {
-    /** Four digits of a random id. They are not the last four, which keep the request ids of members apart. */
+    /** Four digits of a random id. Not the last four, with which older releases begin their request ids. */
     private static final long RANDOM_MARK = 0xa070_0000L;
 
     private MemberIds() {}

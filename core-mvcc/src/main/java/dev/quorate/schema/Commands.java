@@ -26,8 +26,6 @@ public final class Commands {
     private static final int ID = 1;
     private static final int HEADER = 100;
 
-    private static final CommandHeader NONE = CommandHeader.of(0);
-
     private Commands() {}
 
     /** Decoded entry. */
@@ -70,24 +68,6 @@ public final class Commands {
             }
         }
         return new Decoded(header, command);
-    }
-
-    /**
-     * Decodes only the header. The apply thread finds the pending proposal of an entry by it, without decoding the
-     * command.
-     *
-     * @return the header; request id 0 if there is none
-     * @throws dev.quorate.api.bytes.MalformedProtoException if the data is malformed
-     */
-    public static CommandHeader header(Bytes data) {
-        ProtoReader reader = new ProtoReader(data);
-        while (reader.next()) {
-            if (reader.field() == HEADER) {
-                return header(reader.message());
-            }
-            reader.skip();
-        }
-        return NONE;
     }
 
     private static CommandHeader withId(CommandHeader header, long id) {

@@ -107,7 +107,6 @@ class CommandsTest {
         for (Command<?> command : commands()) {
             Bytes data = Commands.encode(HEADER, command);
             assertThat(Commands.decode(data)).isEqualTo(new Commands.Decoded(HEADER, command));
-            assertThat(Commands.header(data)).isEqualTo(HEADER);
         }
     }
 
@@ -196,7 +195,6 @@ class CommandsTest {
             Bytes damaged = Bytes.copyOf(bytes, 0, length);
             try {
                 Commands.decode(damaged);
-                Commands.header(damaged);
             } catch (MalformedProtoException e) {
                 assertThat(e.getMessage()).isNotNull();
             }

@@ -201,15 +201,17 @@ public final class Applier implements StateMachine {
             firstEntryTerm = entry.term(); // the empty entry that a new leader appends
             return;
         }
-        CommandHeader header = Commands.header(entry.data());
+        Commands.Decoded decoded = Commands.decode(entry.data());
+        CommandHeader header = decoded.header();
         Proposals own = proposals;
-        if (own != null && own.remove(header.id()) instanceof CommandProposal<?> proposal) {
-            proposal.apply(commands, new CommandContext(header, entry.index(), batch, proposal.responseMemory()));
+        if (own != null && own.remove(header.id(), entry.data()) instanceof CommandProposal<?> proposal) {
+            proposal.apply(
+                    commands,
+                    decoded.command(),
+                    new CommandContext(header, entry.index(), batch, proposal.responseMemory()));
             appliedProposals.add(proposal);
         } else {
-            apply(
-                    Commands.decode(entry.data()).command(),
-                    new CommandContext(header, entry.index(), batch, ResponseMemory.DROPPED));
+            apply(decoded.command(), new CommandContext(header, entry.index(), batch, ResponseMemory.DROPPED));
         }
     }
 
@@ -228,7 +230,9 @@ public final class Applier implements StateMachine {
             rejectedConfChanges.add(entry.index());
         }
         Proposals own = proposals;
-        if (own != null && own.remove(ConfChange.decode(entry.data()).id()) instanceof MembershipProposal proposal) {
+        if (own != null
+                && own.remove(ConfChange.decode(entry.data()).id(), entry.data())
+                        instanceof MembershipProposal proposal) {
             proposal.setOutcome(outcome);
             appliedProposals.add(proposal);
         }

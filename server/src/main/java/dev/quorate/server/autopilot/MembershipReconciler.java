@@ -151,6 +151,7 @@ final class MembershipReconciler {
             return;
         }
         long now = seeds.millis();
+        long checkedIndex = replication.catchUp().appliedIndex();
         AutopilotDecision decision = look(current, progress, now);
         Optional<Action> action = decision.next();
         boolean agreed = self.hasAgreed(self.now());
@@ -180,7 +181,7 @@ final class MembershipReconciler {
         if (text.isPresent()) {
             notices.waitFor("a cluster that it may change, but " + text.get(), "");
         } else if (fresh && !changing && action.isPresent()) {
-            propose(action.get(), decision, current.term);
+            propose(action.get(), decision, checkedIndex, current.term);
         }
     }
 
@@ -223,7 +224,7 @@ final class MembershipReconciler {
                 .forEach(this::heard);
     }
 
-    private void propose(Action action, AutopilotDecision decision, long term) {
+    private void propose(Action action, AutopilotDecision decision, long checkedIndex, long term) {
         Member subject = action.member();
         Actions.Kind kind = Actions.Kind.REMOVE;
         ConfChange.Type type = ConfChange.Type.REMOVE_NODE;
@@ -243,7 +244,7 @@ final class MembershipReconciler {
         changing = true;
         replication
                 .proposals()
-                .proposeConfChangeInTerm(type, subject.id(), context, term)
+                .proposeConfChange(type, subject.id(), context, checkedIndex, term)
                 .whenComplete((outcome, failure) -> timer.execute(() -> {
                     changing = false;
                     Throwable error = outcome == null ? failure : outcome.error();

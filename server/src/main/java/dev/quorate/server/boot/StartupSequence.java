@@ -84,7 +84,7 @@ final class StartupSequence {
         // The autopilot draws a random id for each directory, so a founder cannot have run before.
         Set<Long> asked = founders.isEmpty() ? start.membersBeforeFirstElection() : Set.of();
         RaftNode node = ports.startRaft(assembly, start.log(), log, asked);
-        member.join(node);
+        assembly.join(node);
         return new Started(stored, member, node, pilot == null ? member::publish : pilot::start);
     }
 

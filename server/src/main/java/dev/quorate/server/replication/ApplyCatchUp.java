@@ -22,6 +22,11 @@ public final class ApplyCatchUp {
         this.delays = delays;
     }
 
+    /** Returns the index up to which the state of this member shows all entries. */
+    public long appliedIndex() {
+        return waits.applied();
+    }
+
     /** Completes when the entries are applied. Fails with {@code TIMEOUT_WAIT_APPLIED_INDEX} after one second. */
     public CompletableFuture<Void> await() {
         long index = consensus.status().commitIndex();

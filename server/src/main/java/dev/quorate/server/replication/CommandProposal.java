@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.schema.Command;
@@ -11,10 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Pending proposal of a command. It retains the command, so the apply thread need not decode the entry. */
+/** Pending proposal of a command. */
 @API(status = API.Status.INTERNAL)
 public final class CommandProposal<R> extends Proposal<R> {
-    private final Command<R> command;
+    private final CommandKind kind;
     private final ResponseMemory responseMemory;
 
     // Confined to the apply thread.
@@ -22,9 +23,9 @@ public final class CommandProposal<R> extends Proposal<R> {
     private @Nullable RuntimeException failure;
     private @Nullable CompletableFuture<?> failureReported;
 
-    public CommandProposal(long id, Command<R> command, long startNanos, ResponseMemory responseMemory) {
-        super(id, startNanos);
-        this.command = command;
+    public CommandProposal(long id, Bytes data, CommandKind kind, long startNanos, ResponseMemory responseMemory) {
+        super(id, data, startNanos);
+        this.kind = kind;
         this.responseMemory = responseMemory;
     }
 
@@ -33,7 +34,7 @@ public final class CommandProposal<R> extends Proposal<R> {
     }
 
     CommandKind kind() {
-        return command.kind();
+        return kind;
     }
 
     /** Returns whether the command was applied and has failed. */
@@ -41,9 +42,11 @@ public final class CommandProposal<R> extends Proposal<R> {
         return failure != null;
     }
 
-    public void apply(CommandStage chain, CommandContext context) {
+    /** Applies the command that was decoded from the entry of this proposal, and keeps the outcome. */
+    @SuppressWarnings("unchecked") // the entry has the data of this proposal, so its command has the proposed type
+    public void apply(CommandStage chain, Command<?> command, CommandContext context) {
         try {
-            response = chain.apply(command, context);
+            response = (R) chain.apply(command, context);
         } catch (EtcdException e) {
             failure = e;
         } catch (AppliedWithFailureException e) {

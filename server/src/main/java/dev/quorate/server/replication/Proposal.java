@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.api.bytes.Bytes;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
@@ -12,10 +13,12 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public abstract class Proposal<R> extends CompletableFuture<R> {
     final long id;
+    final Bytes data; // of its entry
     final long startNanos;
 
-    Proposal(long id, long startNanos) {
+    Proposal(long id, Bytes data, long startNanos) {
         this.id = id;
+        this.data = data;
         this.startNanos = startNanos;
     }
 

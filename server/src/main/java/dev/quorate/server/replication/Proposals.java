@@ -18,6 +18,7 @@ import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proposes commands, and matches committed entries with their pending proposals.
  *
- * <p>A command is encoded once. The apply thread of the proposing member takes the command from the pending proposal
- * and does not decode the entry. Thread-safe.
+ * <p>A pending proposal only receives the outcome: each member applies the command that it decodes from the entry.
+ * Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class Proposals {
@@ -148,7 +149,7 @@ public final class Proposals {
         if (encoded.length() > requestBytesMax && !isOfTheStart(command)) {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
         }
-        Proposal<R> proposal = new CommandProposal<>(id, command, clock.monotonicNanos(), response);
+        Proposal<R> proposal = new CommandProposal<>(id, encoded, command.kind(), clock.monotonicNanos(), response);
         pending.put(id, proposal);
         log.accept(encoded, reason -> drop(proposal, reason));
         return proposal;
@@ -168,32 +169,24 @@ public final class Proposals {
      *
      * @param memberId member that is added, updated or removed
      * @param context encoded attributes of the member
-     * @return the outcome, once the change is applied
+     * @param checkedIndex see {@link Consensus#changeCheckedMembership}
+     * @param term see {@link Consensus#changeCheckedMembership}
+     * @return the outcome, once the change is applied or superseded
      */
     public CompletableFuture<MembershipProposal.Outcome> proposeConfChange(
-            ConfChange.Type type, long memberId, Bytes context) {
-        return proposeConfChange(type, memberId, context, consensus::changeMembership);
-    }
-
-    /** Proposes a configuration change that this member has decided as the leader of a term. */
-    public CompletableFuture<MembershipProposal.Outcome> proposeConfChangeInTerm(
-            ConfChange.Type type, long memberId, Bytes context, long term) {
-        return proposeConfChange(
-                type,
-                memberId,
-                context,
-                (change, listener) -> consensus.changeMembershipInTerm(change, term, listener));
-    }
-
-    private CompletableFuture<MembershipProposal.Outcome> proposeConfChange(
-            ConfChange.Type type, long memberId, Bytes context, BiConsumer<ConfChange, Consensus.DropListener> log) {
+            ConfChange.Type type, long memberId, Bytes context, long checkedIndex, long term) {
         if (stopped) {
             return CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
         }
         ConfChange change = new ConfChange(ids.next(), type, memberId, context);
-        MembershipProposal proposal = new MembershipProposal(change.id(), clock.monotonicNanos());
+        MembershipProposal proposal = new MembershipProposal(change.id(), change.encode(), clock.monotonicNanos());
         pending.put(change.id(), proposal);
-        log.accept(change, reason -> drop(proposal, reason));
+        consensus.changeCheckedMembership(change, checkedIndex, term, reason -> {
+            if (reason == DropReason.TIMEOUT) {
+                proposal.complete(new MembershipProposal.Outcome(0, List.of(), EtcdError.TIMEOUT.exception()));
+            }
+            drop(proposal, reason);
+        });
         return proposal;
     }
 
@@ -222,18 +215,21 @@ public final class Proposals {
         };
     }
 
-    /** Returns an id that no other request or proposal uses. */
+    /** Returns a new positive ID from {@link RequestIds}. */
     public long nextId() {
         return ids.next();
     }
 
     /**
      * Removes and returns the pending proposal of a committed entry. Returns null if another member proposed the entry,
-     * or if the proposal expired.
+     * also with the same request ID, or if the proposal expired.
      */
-    public @Nullable Proposal<?> remove(long id) {
-        Proposal<?> proposal = pending.remove(id);
-        if (proposal != null && timedOut) {
+    public @Nullable Proposal<?> remove(long id, Bytes data) {
+        Proposal<?> proposal = pending.get(id);
+        if (proposal == null || !proposal.data.equals(data) || !pending.remove(id, proposal)) {
+            return null;
+        }
+        if (timedOut) {
             timedOut = false;
         }
         return proposal;

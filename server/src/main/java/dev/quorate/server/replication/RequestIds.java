@@ -1,25 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.raft.spi.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 
 /**
- * Generates request ids that are unique in the cluster and across restarts: 16 bits of the member id, 40 bits of the
- * start time in milliseconds, and an 8 bit counter that overflows into the time. Thread-safe. Source: etcd v3.7.1,
- * {@code pkg/idutil/id.go}.
+ * Generates the IDs of requests and leases. Each process counts from its own 61 random bits.
+ *
+ * <p>etcd counts from 16 bits of the member ID and the start time. Two members can share both, and their equal requests
+ * would then have equal entries. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class RequestIds {
-    private static final long TIME_MASK = (1L << 40) - 1;
+    /** Keeps the IDs positive, of one length, and below those of the leases of v2 keys. */
+    private static final long FIRST = 1L << 62;
 
-    private final AtomicLong next;
+    private final AtomicLong last;
 
-    public RequestIds(long memberId, long startWallMillis) {
-        next = new AtomicLong((memberId & 0xFFFF) << 48 | (startWallMillis & TIME_MASK) << 8);
+    public RequestIds(Random random) {
+        last = new AtomicLong(FIRST | (long) random.nextInt(1 << 30) << 31 | random.nextInt(Integer.MAX_VALUE));
     }
 
     long next() {
-        return next.incrementAndGet();
+        return last.incrementAndGet();
     }
 }

@@ -15,6 +15,7 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.Connections;
 import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.MembershipProposal.Outcome;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;
@@ -30,8 +31,8 @@ import org.slf4j.Logger;
  * Validates and proposes configuration changes.
  *
  * <p>The member that receives the request rejects changes that could cost the cluster its quorum, based on its own view
- * of the cluster (strict reconfiguration check). Changes that are invalid in any case are rejected when they are
- * applied. Thread-safe.
+ * of the cluster (strict reconfiguration check). If another change gets into the log first, it checks again (ADR 0010).
+ * Changes that are invalid in any case are rejected when they are applied. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}.
  */
@@ -43,6 +44,9 @@ final class MembershipChanges {
 
     /** A learner is ready for promotion when it has replicated this share of the leader's log. */
     private static final double READY_RATIO = 0.9;
+
+    /** A request times out when this many other changes have superseded it. */
+    private static final int ATTEMPTS_MAX = 5;
 
     private final Membership membership;
     private final Consensus consensus;
@@ -68,29 +72,39 @@ final class MembershipChanges {
         this.learnersMax = settings.config().cluster().learnersMax();
     }
 
+    private record Change(ConfChange.Type type, long id, Bytes context) {}
+
     CompletableFuture<List<Member>> add(Member member) {
-        return checkStrictly("rejecting member add request", member.id(), () -> validateAdd(member))
-                .thenCompose(safe -> propose(
-                        member.learner() ? ConfChange.Type.ADD_LEARNER_NODE : ConfChange.Type.ADD_NODE,
-                        member.id(),
-                        member.learner()
-                                ? MemberRecords.encodeLearner(member, learnersMax)
-                                : MemberRecords.encode(member)));
+        Change change = member.learner()
+                ? new Change(
+                        ConfChange.Type.ADD_LEARNER_NODE, member.id(), MemberRecords.encodeLearner(member, learnersMax))
+                : new Change(ConfChange.Type.ADD_NODE, member.id(), MemberRecords.encode(member));
+        return proposeChecked(change, "rejecting member add request", () -> validateAdd(member), 1);
     }
 
     /**
      * Validates at once, so that a cluster without a quorum answers too. Validates again after a linearizable read,
      * since this member may not have applied a change that another member has acknowledged.
      */
-    private CompletableFuture<Void> checkStrictly(String message, long id, Supplier<@Nullable EtcdException> validate) {
+    private CompletableFuture<List<Member>> proposeChecked(
+            Change change, String rejection, Supplier<@Nullable EtcdException> validate, int attempt) {
         if (!strict) {
-            return CompletableFuture.completedFuture(null);
+            return proposeUnchecked(change);
         }
-        Supplier<CompletableFuture<Void>> check = () -> {
+        Supplier<CompletableFuture<Long>> check = () -> {
+            long checkedIndex = catchUp.appliedIndex(); // first, so that the validation sees at least this index
             EtcdException error = validate.get();
-            return error == null ? CompletableFuture.completedFuture(null) : rejected(message, id, error);
+            return error == null
+                    ? CompletableFuture.completedFuture(checkedIndex)
+                    : rejected(rejection, change.id(), error);
         };
-        return check.get().thenCompose(safe -> reads.confirm()).thenCompose(current -> check.get());
+        return check.get()
+                .thenCompose(safe -> reads.confirm())
+                .thenCompose(current -> check.get())
+                .thenCompose(checkedIndex -> propose(change, checkedIndex))
+                .thenCompose(outcome -> outcome.isSuperseded() && attempt < ATTEMPTS_MAX
+                        ? proposeChecked(change, rejection, validate, attempt + 1)
+                        : finish(change, outcome));
     }
 
     private @Nullable EtcdException validateAdd(Member member) {
@@ -105,8 +119,8 @@ final class MembershipChanges {
     }
 
     CompletableFuture<List<Member>> remove(long id) {
-        return checkStrictly("rejecting member remove request", id, () -> validateRemove(id))
-                .thenCompose(safe -> propose(ConfChange.Type.REMOVE_NODE, id, Bytes.EMPTY));
+        Change change = new Change(ConfChange.Type.REMOVE_NODE, id, Bytes.EMPTY);
+        return proposeChecked(change, "rejecting member remove request", () -> validateRemove(id), 1);
     }
 
     private @Nullable EtcdException validateRemove(long id) {
@@ -126,7 +140,7 @@ final class MembershipChanges {
 
     CompletableFuture<List<Member>> update(long id, List<String> peerUrls) {
         Member member = new Member(id, "", peerUrls, List.of(), false);
-        return propose(ConfChange.Type.UPDATE_NODE, id, MemberRecords.encode(member));
+        return proposeUnchecked(new Change(ConfChange.Type.UPDATE_NODE, id, MemberRecords.encode(member)));
     }
 
     /**
@@ -146,11 +160,13 @@ final class MembershipChanges {
         });
     }
 
-    /** Proposes a promotion that the leader has checked. */
+    /**
+     * Proposes a promotion that the leader has checked. Whatever precedes it, one more active voter costs no quorum.
+     */
     CompletableFuture<List<Member>> promote(long id) {
         Member learner = new Member(id, "", List.of(), List.of(), false);
-        return propose(
-                ConfChange.Type.ADD_NODE, id, MemberRecords.encodeContext(new MemberRecords.Context(learner, true)));
+        return proposeUnchecked(new Change(
+                ConfChange.Type.ADD_NODE, id, MemberRecords.encodeContext(new MemberRecords.Context(learner, true))));
     }
 
     private @Nullable EtcdException validatePromote(long id, List<MemberProgress> progress) {
@@ -186,21 +202,27 @@ final class MembershipChanges {
         return CompletableFuture.failedFuture(error);
     }
 
-    private CompletableFuture<List<Member>> propose(ConfChange.Type type, long id, Bytes context) {
-        return proposals
-                .proposeConfChange(type, id, context)
-                .thenCompose(outcome -> awaitRaftApplied(outcome.index()).thenCompose(known -> {
-                    EtcdException error = outcome.error();
-                    if (error != null) {
-                        return CompletableFuture.failedFuture(error);
-                    }
-                    LOG.atInfo()
-                            .addKeyValue("local-member-id", Long.toHexString(memberId))
-                            .addKeyValue("raft-conf-change", type)
-                            .addKeyValue("raft-conf-change-node-id", Long.toHexString(id))
-                            .log("applied a configuration change through raft");
-                    return CompletableFuture.completedFuture(outcome.members());
-                }));
+    private CompletableFuture<List<Member>> proposeUnchecked(Change change) {
+        return propose(change, 0).thenCompose(outcome -> finish(change, outcome));
+    }
+
+    private CompletableFuture<Outcome> propose(Change change, long checkedIndex) {
+        return proposals.proposeConfChange(change.type(), change.id(), change.context(), checkedIndex, 0);
+    }
+
+    private CompletableFuture<List<Member>> finish(Change change, Outcome outcome) {
+        return awaitRaftApplied(outcome.index()).thenCompose(known -> {
+            EtcdException error = outcome.error();
+            if (error != null) {
+                return CompletableFuture.failedFuture(error);
+            }
+            LOG.atInfo()
+                    .addKeyValue("local-member-id", Long.toHexString(memberId))
+                    .addKeyValue("raft-conf-change", change.type())
+                    .addKeyValue("raft-conf-change-node-id", Long.toHexString(change.id()))
+                    .log("applied a configuration change through raft");
+            return CompletableFuture.completedFuture(outcome.members());
+        });
     }
 
     /**

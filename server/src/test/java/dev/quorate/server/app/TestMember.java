@@ -18,6 +18,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.replication.LeaderCalls;
+import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
@@ -146,7 +147,7 @@ public final class TestMember implements AutoCloseable {
                         problems),
                 peers.both());
         log = new FakeLog(member.stateMachine(), member.consensusListener(), ID);
-        member.join(log);
+        member.join(log, new RequestIds(bound -> 0));
     }
 
     private Pools pools() {

@@ -26,6 +26,7 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.CommandKind;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.server.replication.AppliedWithFailureException;
 import dev.quorate.server.replication.CommandProposal;
@@ -124,9 +125,11 @@ class PolicyApplierTest {
                     throw new AppliedWithFailureException(alarmActivated, EtcdError.NO_SPACE.exception());
                 });
         CommandProposal<PutResponse> proposal =
-                new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0, ResponseMemory.UNLIMITED);
+                new CommandProposal<>(1, Bytes.EMPTY, CommandKind.PUT, 0, ResponseMemory.UNLIMITED);
         proposal.apply(
-                exceeded, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
+                exceeded,
+                new Command.Put(PutRequest.of(KEY, KEY)),
+                new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
         proposal.finish();
         assertThat(proposal).isNotDone();
 
@@ -144,8 +147,11 @@ class PolicyApplierTest {
                 new Class<?>[] {CommandStage.class},
                 (proxy, method, args) -> response);
         CommandProposal<PutResponse> proposal =
-                new CommandProposal<>(1, new Command.Put(PutRequest.of(KEY, KEY)), 0, ResponseMemory.UNLIMITED);
-        proposal.apply(target, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
+                new CommandProposal<>(1, Bytes.EMPTY, CommandKind.PUT, 0, ResponseMemory.UNLIMITED);
+        proposal.apply(
+                target,
+                new Command.Put(PutRequest.of(KEY, KEY)),
+                new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));
         assertThat(proposal).isNotDone();
         proposal.finish();
 

@@ -114,7 +114,7 @@ final class ServerProcess extends SimulatedProcess {
             RaftNode started = assembly.startRaft(
                     content, log, settings.limits(), applied, CompletableFuture.completedFuture(null));
             node = started;
-            restored.join(started);
+            assembly.join(started);
             restored.publish().thenRun(() -> published = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -23,6 +23,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
+import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
@@ -38,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -199,7 +201,7 @@ final class SpaceMember {
             Volume volume = new Volume(reserve(), () -> Math.max(0, disk - foreignBytes - flushedSize));
             reclaimer = new SpaceReclaimer(
                     member, volume, new Actions(Metrics.NONE, null), environment, received, this, () -> "");
-            member.join(this);
+            member.join(this, new RequestIds(new Random(settings.memberId())::nextInt));
             reclaimer.enable(() -> true);
         }
 

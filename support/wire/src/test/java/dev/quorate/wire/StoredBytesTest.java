@@ -31,7 +31,7 @@ class StoredBytesTest {
 
             assertThat(Commands.encode(header, command)).isEqualTo(expected);
             assertThat(Commands.decode(expected)).isEqualTo(new Commands.Decoded(header, command));
-            assertThat(Commands.header(expected)).isEqualTo(header);
+            assertThat(Commands.decode(expected).header()).isEqualTo(header);
         });
     }
 

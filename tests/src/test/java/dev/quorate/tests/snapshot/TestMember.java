@@ -24,6 +24,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.ProblemList;
@@ -89,7 +90,7 @@ final class TestMember implements AutoCloseable {
         dispatcher = new Thread(member.watchDispatcher(), "watch-" + id);
         dispatcher.setDaemon(true);
         dispatcher.start();
-        member.join(consensus);
+        member.join(consensus, new RequestIds(bound -> 0));
     }
 
     static StorageEngine open(String storage, Path folder) throws IOException {
