@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
@@ -49,6 +50,7 @@ final class LeaseClients {
     private final ServerWorld world;
     private final Client client;
     private final Map<Long, Held> leases = new TreeMap<>();
+    private final Set<Long> generated = new TreeSet<>(); // IDs that members have chosen
     private long nextId = 1000;
     private int renewed;
     private int expired;
@@ -81,7 +83,9 @@ final class LeaseClients {
     void ask(ServerProcess process) {
         List<Held> living = living();
         int dice = world.dice(20);
-        if (living.isEmpty() || (dice < 3 && living.size() < LEASES_MAX)) {
+        if (dice == 19) {
+            grantWithoutId(process);
+        } else if (living.isEmpty() || (dice < 3 && living.size() < LEASES_MAX)) {
             grant(process);
         } else if (dice < 15) {
             // One third of the leases is not renewed.
@@ -109,6 +113,16 @@ final class LeaseClients {
                     lives(process, lease, asked);
                 },
                 failure -> {});
+    }
+
+    /** Lets the member choose the ID. All these requests are equal, so only their request IDs tell them apart. */
+    private void grantWithoutId(ServerProcess process) {
+        String rule = "each client gets a lease of its own";
+        client.ask(
+                process,
+                process.services().leases().grant(new LeaseGrantRequest(TTL_MIN_SECONDS, 0)),
+                answer -> world.rules().require(generated.add(answer.id()), rule, process, answer.id()),
+                failure -> world.rules().require(!failure.is(EtcdError.LEASE_EXIST), rule, process, failure));
     }
 
     /** Records that a lease has its full TTL from a time on. */

@@ -15,6 +15,7 @@ final class MemberClock implements Clock {
     private final LongSupplier time;
     private final long origin;
     private final long perMille;
+    private long beginMillis = BEGIN_MILLIS;
 
     /**
      * Creates a clock.
@@ -35,6 +36,19 @@ final class MemberClock implements Clock {
         return new MemberClock(world::nanos, (world.dice(2000) - 1000) * 1_000_000_000L, drift);
     }
 
+    /**
+     * Sets the wall clock for a start of the process. It often shows the same time as at other starts, as on machines
+     * without a battery, or nearly that time.
+     */
+    void setForStart(ServerWorld world) {
+        long elapsed = time.getAsLong() / NANOS_OF_MILLI;
+        beginMillis = switch (world.dice(4)) {
+            case 0 -> BEGIN_MILLIS;
+            case 1 -> BEGIN_MILLIS + world.dice(1 << 30) - (1 << 29);
+            default -> BEGIN_MILLIS - elapsed + world.dice(4) / 3;
+        };
+    }
+
     @Override
     public long monotonicNanos() {
         return origin + time.getAsLong() / 1000 * perMille;
@@ -42,6 +56,6 @@ final class MemberClock implements Clock {
 
     @Override
     public long wallMillis() {
-        return BEGIN_MILLIS + time.getAsLong() / NANOS_OF_MILLI;
+        return beginMillis + time.getAsLong() / NANOS_OF_MILLI;
     }
 }

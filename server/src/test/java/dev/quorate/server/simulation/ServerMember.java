@@ -83,6 +83,7 @@ final class ServerMember implements SimulatedHost {
 
     void start(ServerWorld world, ServerSettings settings, boolean mayCrash) {
         paused = false;
+        clock.setForStart(world);
         ServerProcess next = new ServerProcess(this, world);
         life = next;
         if (mayCrash && world.dice(8) == 0) {

@@ -112,7 +112,8 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         changing = count == 0 && !recipes && dice(3) > 0;
         settings = plans // a member that gets a snapshot does not learn the results of its own writes in it
                 ? new ServerSettings(10_000, 5_000, dice(3) > 0, true, dice(3) == 0, 10)
-                : new ServerSettings(20 + dice(150), dice(40), dice(3) > 0, dice(2) == 0, dice(3) == 0, 1 + dice(20));
+                : new ServerSettings(
+                        20 + dice(150), dice(40), dice(3) > 0, count > 0 || dice(2) == 0, dice(3) == 0, 1 + dice(20));
         planned = plans ? new PlannedChanges(this, settings, all, kv, client) : null;
         watches = new WatchClients(this);
         hanging = count == 0 && !recipes && !changing; // so that a majority of the members stays healthy
@@ -160,17 +161,36 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     private void found(int count) {
         List<Entry> entries = new ArrayList<>();
-        for (long id = 1; id <= count; id++) {
-            Member founder = new Member(id, "m" + id, List.of("http://m" + id + ":2380"), List.of(), false);
+        List<Long> ids = drawIds(count);
+        for (long id : ids) {
+            String name = "m" + Long.toHexString(id);
+            Member founder = new Member(id, name, List.of("http://" + name + ":2380"), List.of(), false);
             ConfChange change = new ConfChange(0, ConfChange.Type.ADD_NODE, id, MemberRecords.encode(founder));
-            entries.add(new Entry(1, id, EntryType.CONF_CHANGE, change.encode()));
+            entries.add(new Entry(1, entries.size() + 1L, EntryType.CONF_CHANGE, change.encode()));
         }
-        for (long id = 1; id <= count; id++) {
+        for (long id : ids) {
             ServerMember member = member(id);
             entries.forEach(entry -> member.disk().put(entry, rules));
             member.disk().put(new HardState(1, 0, count), rules);
         }
         List.copyOf(all).forEach(member -> member.start(this, settings, planned == null));
+    }
+
+    /** Draws distinct member IDs. In most clusters, they share their lowest or their highest bits. */
+    private List<Long> drawIds(int count) {
+        long shared = List.of(0L, 0xFFFFL, 0xFFFF_FFFFL, -1L << 16).get(dice(4));
+        long common = random.nextLong() & shared;
+        return random.longs()
+                .map(bits -> (bits & ~shared) | common)
+                .filter(id -> id > 0 || id < -2) // Raft reserves the others
+                .distinct()
+                .limit(count)
+                .boxed()
+                .toList();
+    }
+
+    List<ServerMember> members() {
+        return all;
     }
 
     private ServerMember member(long id) {
@@ -338,19 +358,24 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Runs a number of events, then repairs all faults and checks that the cluster recovers. */
     void run(int events) {
-        eventsLeft = events;
         try {
-            while (eventsLeft > 0) {
-                step();
-                rules.check();
-                finishHang();
-            }
+            steps(events);
             finish();
         } catch (Violation | IllegalStateException | IllegalArgumentException | NullPointerException e) {
             rules.check(); // the first violation may be the cause of this exception
             throw e;
         }
         rules.check();
+    }
+
+    /** Runs a number of events. */
+    void steps(int events) {
+        eventsLeft = events;
+        while (eventsLeft > 0) {
+            step();
+            rules.check();
+            finishHang();
+        }
     }
 
     private void step() {

@@ -53,13 +53,25 @@ final class ServerSimulationTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("slow")
+    void overlappingMembershipChangesKeepTheQuorum(long seed) {
+        try (OverlappingChanges changes = new OverlappingChanges(seed)) {
+            changes.run(EVENTS / 4);
+            assertThat(changes.accepted()).isPositive();
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --events 5000 --profile overlap", e);
+        }
+    }
+
     @Test
     void aFormerLeaderDoesNotDenyALeaseOfItsSuccessor() {
         try (ServerSimulation simulation = ServerSimulation.withPlannedChanges(1)) {
             simulation.pass(3_000);
             ServerProcess former = simulation.awaitLeader();
             ServerProcess next = simulation.anyOther(former);
-            LongStream.rangeClosed(1, 3).forEach(id -> simulation.network().cut(id, former.memberId()));
+            simulation.members().forEach(member -> simulation.network().cut(member.id(), former.memberId()));
             former.services().maintenance().moveLeader(next.memberId());
             simulation.pass(50);
             var grant = next.services().leases().grant(new LeaseGrantRequest(60, 7));

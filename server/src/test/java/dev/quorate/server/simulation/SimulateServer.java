@@ -23,6 +23,11 @@ public final class SimulateServer {
         if (profile.equals("space")) {
             return new SpaceSimulation(seed).run(events);
         }
+        if (profile.equals("overlap")) {
+            try (OverlappingChanges changes = new OverlappingChanges(seed)) {
+                return changes.run(events);
+            }
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);
