@@ -37,6 +37,9 @@ public final class Signatures {
         facts.add((type.isInterface() ? "interface" : "class") + variables(type.getTypeParameters()));
         addSupertypes(type, facts);
         members(type).forEach(member -> facts.add(describe(member)));
+        if (type.isRecord()) {
+            facts.add(components(type));
+        }
         if (!type.isSealed() && !Modifier.isFinal(type.getModifiers())) {
             List<String> required = methods(type)
                     .filter(method -> Modifier.isAbstract(method.getModifiers()))
@@ -60,6 +63,15 @@ public final class Signatures {
                         && current.stream()
                                 .anyMatch(fact -> fact.startsWith(REQUIRES)
                                         && required(earlier).containsAll(required(fact))));
+    }
+
+    /** A record pattern lists all components in their order, including the internal ones. */
+    private static String components(Class<?> type) {
+        return Arrays.stream(type.getRecordComponents())
+                .map(component -> isInternal(component.getAccessor())
+                        ? "internal"
+                        : name(component.getGenericType()) + " " + component.getName())
+                .collect(Collectors.joining(", ", "components(", ")"));
     }
 
     private static List<String> required(String fact) {

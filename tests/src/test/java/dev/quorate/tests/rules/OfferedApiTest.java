@@ -73,7 +73,7 @@ class OfferedApiTest {
                 lines(released, (type, fact) -> !Signatures.holds(fact, current.getOrDefault(type, new TreeSet<>())));
         assertThat(broken)
                 .as(
-                        "signatures that a release offered: restore them as deprecated forwarders, or give the new method a default")
+                        "signatures that a release offered: restore them as deprecated forwarders, give the new method a default, or remove the new record component")
                 .containsExactlyElementsOf(lines(read(EXCEPTIONS), (type, fact) -> true));
     }
 

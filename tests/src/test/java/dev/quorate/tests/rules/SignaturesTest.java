@@ -50,8 +50,37 @@ class SignaturesTest {
         List<String> read(String name);
     }
 
+    public record Span(long from, long to) {}
+
+    public record WithMethod(long from, long to) {
+        public long length() {
+            return to - from;
+        }
+    }
+
+    public record WithComponent(long from, long to, long step) {
+        public WithComponent(long from, long to) {
+            this(from, to, 1);
+        }
+    }
+
+    public record WithInternalComponent(
+            long from,
+            long to,
+            @API(status = API.Status.INTERNAL) long step) {
+        public WithInternalComponent(long from, long to) {
+            this(from, to, 1);
+        }
+    }
+
+    public record WithOtherOrder(long to, long from) {}
+
     private static List<String> brokenBy(Class<?> next) {
-        return Signatures.of(Released.class).stream()
+        return brokenBy(Released.class, next);
+    }
+
+    private static List<String> brokenBy(Class<?> released, Class<?> next) {
+        return Signatures.of(released).stream()
                 .filter(fact -> !Signatures.holds(fact, Signatures.of(next)))
                 .toList();
     }
@@ -65,6 +94,18 @@ class SignaturesTest {
     void reportsChangesThatBreakImplementers() {
         assertThat(brokenBy(WithAbstract.class)).contains("requires read(String)");
         assertThat(brokenBy(WithoutAbstract.class)).containsExactly("lambda read(String)");
+    }
+
+    @Test
+    void acceptsANewMethodOfARecord() {
+        assertThat(brokenBy(Span.class, WithMethod.class)).isEmpty();
+    }
+
+    @Test
+    void reportsChangesThatBreakRecordPatterns() {
+        for (Class<?> next : List.of(WithComponent.class, WithInternalComponent.class, WithOtherOrder.class)) {
+            assertThat(brokenBy(Span.class, next)).containsExactly("components(long from, long to)");
+        }
     }
 
     @Test
