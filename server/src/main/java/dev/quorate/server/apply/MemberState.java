@@ -97,7 +97,7 @@ public record MemberState(
         SavedIndex saved = indexFile == null ? null : new SavedIndex(engine, lessor, indexFile);
         MvccStore store = saved == null ? MvccStore.open(engine, lessor) : saved.store();
         MemoryBudget budget = environment.memory();
-        boolean onHeap = settings.config().storage().engine().equals("memory");
+        boolean onHeap = settings.onHeap();
         long quotaBytes = onHeap && settings.quotaBytes() == 0
                 ? Math.min(Quota.DEFAULT_BYTES, KeyMemory.rowBytesMax(budget.share(MemoryBudget.Use.KEYS)))
                 : settings.quotaBytes();

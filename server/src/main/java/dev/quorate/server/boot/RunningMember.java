@@ -171,7 +171,7 @@ public final class RunningMember implements AutoCloseable {
     public static RunningMember launch(
             MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, StartWaits waits) {
         try {
-            ConfigRules.check(config);
+            ConfigRules.check(config, StorageEngines.isDurable(config, adapters));
         } catch (IllegalArgumentException e) {
             throw new BootException(FailureText.withRemedy(e), e);
         }

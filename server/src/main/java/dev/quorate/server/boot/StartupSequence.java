@@ -39,6 +39,9 @@ final class StartupSequence {
 
         MemberAssembly.Ports openAdapters(StoredMember stored);
 
+        /** Returns whether the storage engine keeps its rows in memory. */
+        boolean isOnHeap(StoredMember stored);
+
         void restored(Member member);
 
         /** Checks the restored member against its peers, and then opens its log. */
@@ -64,7 +67,9 @@ final class StartupSequence {
         ClusterBootstrap.Identity ids = stored.identity();
         MemberAssembly.Ports adapters = ports.openAdapters(stored);
         MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(ids.clusterId(), ids.memberId(), config), adapters, stored.indexFile());
+                new MemberSettings(ids.clusterId(), ids.memberId(), config, ports.isOnHeap(stored)),
+                adapters,
+                stored.indexFile());
         Member member = assembly.member();
         ports.restored(member);
         MemberAutopilot pilot = autopilot == null

@@ -41,6 +41,15 @@ public final class StorageEngines {
                         + (MODULES.contains(name) ? "; add quorate-storage-" + name + " to the class path" : "")));
     }
 
+    /** Returns whether the configured engine is durable. An unknown engine counts as durable, and fails to open. */
+    public static boolean isDurable(MemberConfig config, Adapters adapters) {
+        return adapters.all(StorageEngineProvider.class)
+                .filter(provider -> provider.name().equals(config.storage().engine()))
+                .findFirst()
+                .map(StorageEngineProvider::durable)
+                .orElse(true);
+    }
+
     /** Returns a configuration with the engine that has written its data directory, if the directory has a store. */
     public static MemberConfig detect(MemberConfig config) {
         Optional<String> stored = DataDir.storedEngine(config.storage().dataDir());

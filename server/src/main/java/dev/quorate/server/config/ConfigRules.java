@@ -23,8 +23,12 @@ public final class ConfigRules {
 
     private ConfigRules() {}
 
-    /** Throws an {@link InvalidSettingException} for the first rule that a configuration breaks. */
-    public static void check(MemberConfig config) {
+    /**
+     * Throws an {@link InvalidSettingException} for the first rule that a configuration breaks.
+     *
+     * @param durable whether the store of the configured engine survives the process
+     */
+    public static void check(MemberConfig config, boolean durable) {
         checkClientPorts(config.clients(), false);
         checkDiscovery(config.cluster().discovery());
         checkHosts("initial-advertise-peer-urls", config.peers().advertiseUrls(), "\"host:port\"");
@@ -42,16 +46,15 @@ public final class ConfigRules {
             checkBackups(config.maintenance().backup());
         }
         checkLocations(config);
-        if (config.storage().engine().equals("memory")) {
-            checkMemory(config.cluster());
+        if (!durable) {
+            checkWithoutDisk(config);
         }
         if (config.cluster().autopilot().enabled()) {
             checkAutopilot(config);
         }
         refuseIf(
                 config.cluster().autopilot().restores()
-                        && (!config.cluster().autopilot().enabled()
-                                || config.storage().engine().equals("memory")),
+                        && (!config.cluster().autopilot().enabled() || !durable),
                 "--initial-snapshot needs --autopilot and a data dir; otherwise use \"quoratectl snapshot restore\"");
     }
 
@@ -204,9 +207,6 @@ public final class ConfigRules {
                     "--backup-log-interval must be 0 or at least 1s (set to "
                             + DurationText.format(backup.logInterval()) + ")");
             refuseIf(!backup.isEnabled(), "--backup-log-interval needs --backup-url or --backup-dir");
-            refuseIf(
-                    config.storage().engine().equals("memory"),
-                    "--backup-log-interval needs a WAL, which --storage=memory does not have");
         }
     }
 
@@ -219,11 +219,16 @@ public final class ConfigRules {
     }
 
     /** A member that has lost its vote and its log must not restart with the same id. */
-    private static void checkMemory(ClusterConfig cluster) {
+    private static void checkWithoutDisk(MemberConfig config) {
+        ClusterConfig cluster = config.cluster();
+        String storage = "--storage=" + config.storage().engine();
+        refuseIf(
+                !config.maintenance().backup().logInterval().isZero(),
+                "--backup-log-interval needs a WAL, which " + storage + " does not have");
         refuseIf(
                 sources(cluster.discovery()) > 0,
-                "--storage=memory keeps nothing: it cannot join a cluster through discovery");
-        String reason = "--storage=memory keeps nothing, and a member that forgets must not come back under its id: ";
+                storage + " keeps nothing: it cannot join a cluster through discovery");
+        String reason = storage + " keeps nothing, and a member that forgets must not come back under its id: ";
         refuseIf(
                 cluster.initialState() == ClusterConfig.State.EXISTING,
                 reason + "it cannot join a cluster (--initial-cluster-state=existing)");

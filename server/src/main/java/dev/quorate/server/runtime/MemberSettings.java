@@ -15,9 +15,15 @@ import org.apiguardian.api.API;
  *
  * @param clusterId id of the cluster, unsigned
  * @param memberId id of the member, unsigned
+ * @param onHeap whether the storage engine is not durable, so that its rows count as heap memory
  */
 @API(status = API.Status.INTERNAL)
-public record MemberSettings(long clusterId, long memberId, MemberConfig config) {
+public record MemberSettings(long clusterId, long memberId, MemberConfig config, boolean onHeap) {
+    /** Creates the settings of a member with a durable engine. */
+    public MemberSettings(long clusterId, long memberId, MemberConfig config) {
+        this(clusterId, memberId, config, false);
+    }
+
     /**
      * History that automatic compaction retains.
      *

@@ -75,6 +75,11 @@ public final class SimulatedStartup {
         }
 
         @Override
+        public boolean isOnHeap(StoredMember stored) {
+            return false;
+        }
+
+        @Override
         public void restored(Member member) {}
 
         @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -27,6 +28,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -174,6 +176,46 @@ class GuestStartTest {
             assertThat(member.failure().toCompletableFuture().join()).hasStackTraceContaining("the disk is gone");
             assertThatThrownBy(waiter::join).hasMessageContaining(EtcdError.STOPPED.text());
             GuestTest.assertEveryCallIsStopped(member);
+        }
+    }
+
+    private EmbeddedMember.Builder withoutDisk() {
+        return EmbeddedMember.on(directory).storage(new Fragile(new AtomicBoolean()));
+    }
+
+    private static void assertRejected(EmbeddedMember.Builder builder, String message) {
+        assertThatThrownBy(() -> builder.launch().close())
+                .isInstanceOf(BootException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void anyEngineWithoutADiskCannotFormOrJoinACluster() {
+        assertRejected(
+                oneOfTwo(refusing()).storage(new Fragile(new AtomicBoolean())),
+                "--storage=fragile keeps nothing, and a member that forgets must not come back");
+        assertRejected(withoutDisk().joinExisting(), "it cannot join a cluster (--initial-cluster-state=existing)");
+        assertRejected(
+                withoutDisk().settings(Map.of("discovery-srv", "example.invalid")),
+                "it cannot join a cluster through discovery");
+    }
+
+    @Test
+    void anyEngineWithoutADiskCannotArchiveItsLogOrRestoreABackup() {
+        String backups = directory.resolve("backups").toString();
+        assertRejected(
+                withoutDisk().settings(Map.of("backup-dir", backups, "backup-log-interval", "1s")),
+                "needs a WAL, which --storage=fragile does not have");
+        assertRejected(
+                withoutDisk().settings(Map.of("autopilot", "true", "initial-snapshot", backups)),
+                "--initial-snapshot needs --autopilot and a data dir");
+    }
+
+    @Test
+    void anyEngineWithoutADiskGetsAQuotaThatFitsTheHeap() {
+        try (EmbeddedMember member =
+                withoutDisk().memoryBytes(MemoryBudget.BYTES_MIN).start()) {
+            assertThat(member.maintenance().status().join().dbSizeQuotaBytes()).isBetween(1L, MemoryBudget.BYTES_MIN);
         }
     }
 
