@@ -89,6 +89,30 @@ public final class S3Server implements AutoCloseable {
         return environment;
     }
 
+    /** Stores a file unchanged as an object, without Quorate's client. */
+    public void upload(Path file, String key) throws IOException, InterruptedException {
+        Process curl = Conditions.killedAfterLimit(new ProcessBuilder(
+                        "curl",
+                        "-fsS",
+                        "--noproxy",
+                        "*",
+                        "--aws-sigv4",
+                        "aws:amz:us-east-1:s3",
+                        "-u",
+                        environment.get("AWS_ACCESS_KEY_ID") + ":" + environment.get("AWS_SECRET_ACCESS_KEY"),
+                        "-H",
+                        "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+                        "-T",
+                        file.toString(),
+                        endpoint + "/backups/" + key)
+                .redirectErrorStream(true)
+                .start());
+        String output = new String(curl.getInputStream().readAllBytes(), UTF_8);
+        if (curl.waitFor() != 0) {
+            throw new IOException("cannot upload " + key + ": " + output);
+        }
+    }
+
     @Override
     public void close() {
         process.destroy();

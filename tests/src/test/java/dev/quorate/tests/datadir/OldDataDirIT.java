@@ -3,6 +3,8 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.bucket.S3Server;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Program;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -158,6 +161,115 @@ class OldDataDirIT {
                 .start()) {
             assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k2\nv2\nk3\nv3\nlast\n3\n");
         }
+    }
+
+    @Test
+    void restoresTheLogArchiveOfADirectory() throws IOException, InterruptedException {
+        assertRestoresArchive(List.of(unpackArchive().resolve("directory").toString()), Map.of());
+    }
+
+    @Test
+    void restoresTheEncryptedLogArchiveOfABucket() throws IOException, InterruptedException {
+        Path files = unpackArchive();
+        Path objects = files.resolve("bucket");
+        try (S3Server s3 = S3Server.startOrSkip(work.resolve("s3"));
+                Stream<Path> all = Files.walk(objects)) {
+            for (Path object : all.filter(Files::isRegularFile).toList()) {
+                s3.upload(object, "fixture/" + objects.relativize(object));
+            }
+            assertRestoresArchive(
+                    List.of(s3.url("fixture"), "--backup-key-file=" + files.resolve("backup.key")), s3.environment());
+        }
+    }
+
+    /** The full backup has only the key k1, so everything else comes from the segments. */
+    private void assertRestoresArchive(List<String> location, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        String earlier = work.resolve("earlier.db").toString();
+        String latest = work.resolve("latest.db").toString();
+        for (List<String> target : List.of(List.of(earlier, "--time=2026-12-31T09:11:59Z"), List.of(latest))) {
+            Program fetch = Program.run(
+                    Stream.of(List.of(CTL, "backup", "fetch"), location, target)
+                            .flatMap(List::stream)
+                            .toList(),
+                    variables);
+            assertThat(fetch.exitCode()).as(fetch.err()).isZero();
+        }
+        try (ServerProcess server = startFrom(earlier)) {
+            assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nfirst\nk2\nearly\nleased\nyes\n");
+            assertThat(etcdctl(server, "user", "list")).isEmpty();
+        }
+        try (ServerProcess server = startFrom(latest)) {
+            assertHasLatestArchivedState(server);
+        }
+    }
+
+    private ServerProcess startFrom(String snapshot) throws IOException, InterruptedException {
+        Path data = Path.of(snapshot + ".etcd");
+        ctl(List.of("snapshot", "restore", snapshot, "--data-dir=" + data));
+        return ServerCommand.quorate(work).dataDir(data).start();
+    }
+
+    private static void assertHasLatestArchivedState(ServerProcess server) throws IOException, InterruptedException {
+        assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k2\nlate\nk3\nnew\nleased\nyes\n");
+        assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
+                .contains("\"hash\":1992693028,", "\"revision\":7,");
+        assertThat(etcdctl(server, "lease", "timetolive", "1234", "--keys"))
+                .contains("TTL(3000000000s)", "attached keys([leased])");
+        assertThat(etcdctl(server, "user", "list")).isEqualTo("app\n");
+    }
+
+    /** Without its file {@code member/history}, the member would archive the new write under another id. */
+    @Test
+    void continuesTheHistoryOfItsBackups() throws IOException, InterruptedException {
+        Path files = unpackArchive();
+        String backups = files.resolve("directory").toString();
+        try (ServerProcess server = onlySeed()
+                .dataDir(files.resolve("data"))
+                .flags("--backup-dir=" + backups, "--backup-log-interval=1s")
+                .start()) {
+            assertHasLatestArchivedState(server);
+            etcdctl(server, "put", "k4", "upgraded");
+            String list = Conditions.retry(
+                    "the archiving of the new write",
+                    () -> ctl(List.of("backup", "list", backups, "-w", "json")),
+                    json -> json.contains("\"lastRevision\":8,"));
+            assertThat(list)
+                    .containsOnlyOnce("\"history\"")
+                    .contains("\"history\":\"c6254de1b8033e71\"", "\"firstRevision\":2,", "\"faults\":[]");
+        }
+    }
+
+    @Test
+    void enforcesAFileOfQuotaRules() throws IOException, InterruptedException {
+        Path files = unpackArchive();
+        String expected = Files.readString(files.resolve("quotas.json"));
+        try (ServerProcess server = onlySeed()
+                .dataDir(files.resolve("data"))
+                .flags("--prefix-quota-file=" + files.resolve("quotas"))
+                .start()) {
+            HttpClient client = HttpClient.newHttpClient();
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/quotas"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .timeout(Duration.ofMinutes(1))
+                    .build();
+            assertThat(Conditions.retry(
+                            "the end of the count",
+                            () -> client.send(request, HttpResponse.BodyHandlers.ofString())
+                                    .body(),
+                            json -> !json.contains("\"counting\":true")))
+                    .isEqualTo(expected);
+            etcdctl(server, "put", "k4", "third");
+            assertThat(server.etcdctl("put", "k5", "fourth", "--command-timeout=30s")
+                            .err())
+                    .contains("prefix quota exceeded");
+        }
+    }
+
+    private Path unpackArchive() throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("archive-977eb027.tar.gz", "archive", files);
+        return files;
     }
 
     @Test

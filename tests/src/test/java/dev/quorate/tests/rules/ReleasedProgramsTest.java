@@ -63,6 +63,12 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatUsesTtlsAndQuotas() throws IOException, InterruptedException {
+        assertThat(run("977eb027", "Expiring"))
+                .containsExactly("true", "false", "true", "true", "true", "PT5S", "details");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -79,7 +85,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Configured.java").toString(),
                         PROGRAMS.resolve("Recipes.java").toString(),
                         PROGRAMS.resolve("Coordination.java").toString(),
-                        PROGRAMS.resolve("Problems.java").toString());
+                        PROGRAMS.resolve("Problems.java").toString(),
+                        PROGRAMS.resolve("Expiring.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
