@@ -12,14 +12,22 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record LogRoom(LongSupplier storeBytes, LongSupplier spareBytes) {
-    /** The room of a small store on a large disk. */
-    public static final LogRoom DEFAULT = new LogRoom(() -> 0, () -> Long.MAX_VALUE);
-
     private static final long SMALL_STORE_BYTES = 256L << 20;
+
+    /** The log is measured in whole files, and even a few entries may lie in two of them. */
+    private static final long SHORT_LOG_BYTES = 128L << 20;
+
+    /** The room of a small store on a large disk. */
+    public static final LogRoom DEFAULT = new LogRoom(() -> SMALL_STORE_BYTES, () -> Long.MAX_VALUE);
 
     /** Returns whether sending this much of the log is better than sending the store. */
     boolean isWorthSending(long logBytes) {
         return logBytes <= Math.max(SMALL_STORE_BYTES, storeBytes.getAsLong());
+    }
+
+    /** Returns whether the store is much smaller than this much of the log, most of which is then compacted history. */
+    boolean prefersSnapshot(long logBytes) {
+        return logBytes > SHORT_LOG_BYTES && logBytes / 4 > storeBytes.getAsLong();
     }
 
     /** Returns whether this much of the log may stay: it takes at most half of the space that would be spare. */

@@ -34,7 +34,7 @@ final class OldEntries {
     /** @param slice null if the log cannot serve this follower, so that it needs a snapshot */
     record Loaded(long memberId, long first, LogReader.@Nullable Slice slice) {}
 
-    private record Request(long memberId, long first, long committed) {}
+    private record Request(long memberId, long first, long committed, boolean afterSnapshot) {}
 
     private final LogReader reader;
     private final LogLimits limits;
@@ -86,7 +86,8 @@ final class OldEntries {
             return limits.keepsMoreOnDemand() && pacing.delays(memberId) ? List.of() : null;
         }
         if (loading.add(memberId)) {
-            requests.add(new Request(memberId, first, core.appliedIndex()));
+            boolean afterSnapshot = slowFollowers.contains(memberId) || pacing.contains(memberId);
+            requests.add(new Request(memberId, first, core.appliedIndex(), afterSnapshot));
             worker.wake();
         }
         return List.of();
@@ -164,7 +165,9 @@ final class OldEntries {
 
     private LogReader.@Nullable Slice read(Request request) {
         try {
-            return limits.room().isWorthSending(reader.bytesFrom(request.first))
+            long bytes = reader.bytesFrom(request.first);
+            return limits.room().isWorthSending(bytes)
+                            && (request.afterSnapshot || !limits.room().prefersSnapshot(bytes))
                     ? reader.read(request.first, request.committed, RaftNode.MESSAGE_BYTES_MAX)
                             .orElse(null)
                     : null;

@@ -52,6 +52,11 @@ final class SnapshotPacing {
         follower.dueTick = 0;
     }
 
+    /** Returns whether a follower has received a snapshot, and has not kept up for long since. */
+    boolean contains(long memberId) {
+        return followers.containsKey(memberId);
+    }
+
     /** Called when a follower needs a snapshot. Returns whether that has to wait. */
     boolean delays(long memberId) {
         Follower follower = followers.get(memberId);

@@ -101,6 +101,33 @@ class OldEntriesTest {
     }
 
     @Test
+    void prefersASnapshotThatIsMuchSmallerThanTheLog() {
+        storeBytes = 1 << 20;
+        write(50, OldEntriesTest::without3);
+        assertCatchesUpWith(1);
+    }
+
+    @Test
+    void sendsAShortLogHoweverSmallTheStoreIs() {
+        storeBytes = 1 << 20;
+        write(20, OldEntriesTest::without3);
+        assertCatchesUpWith(0);
+    }
+
+    @Test
+    void sendsTheLogAfterASnapshotHoweverSmallTheStoreIs() {
+        storeBytes = 1 << 20;
+        write(50, OldEntriesTest::without3);
+        List<Message> transfer = new ArrayList<>();
+
+        write(50, message -> message.type() != MessageType.SNAPSHOT || !transfer.add(message));
+        cluster.inFlight().addAll(transfer);
+        cluster.deliver(message -> true);
+
+        assertCatchesUpWith(1);
+    }
+
+    @Test
     void releasesTheEntriesWithoutAWriteWhenTheDiskFills() {
         write(100, OldEntriesTest::without3);
         assertThat(entriesOnDisk()).isGreaterThanOrEqualTo(100);
