@@ -144,7 +144,7 @@ public record MemberState(
 
     /** Returns the chain that a command passes: alarms and quota, permissions, metrics, and then this state. */
     public CommandStage commandChain(
-            Headers headers, Environment environment, Supplier<CompletableFuture<?>> activateNoSpace) {
+            Headers headers, Environment environment, Supplier<@Nullable CompletableFuture<?>> activateNoSpace) {
         CommandStage changes = new StateApplier(this, headers, environment.clock());
         CommandStage counted =
                 new CountingApplier(changes, counts, environment.clock(), environment.metrics(), times.slow());

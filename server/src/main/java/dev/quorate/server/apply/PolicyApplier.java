@@ -12,18 +12,21 @@ import dev.quorate.schema.CommandStage;
 import dev.quorate.server.replication.AppliedWithFailureException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces alarms and the storage quota.
  *
  * <p>While an alarm is active, the commands that it covers fail. A command that exceeds the quota of this member is
  * applied nevertheless: other members may have room for it, and all members must keep the same state. Only the client
- * that sent the request to this member receives an error, after the alarm {@code NOSPACE} is active.
+ * that sent the request to this member receives an error, after the alarm {@code NOSPACE} is active. It receives none
+ * if the alarm has to wait ({@link SpaceAlarm#exceededByEntry}), because the store may not be full.
  *
  * <p>Confined to the apply thread. Source: etcd v3.7.1, {@code server/etcdserver/apply/corrupt.go}, {@code capped.go},
  * {@code quota.go}.
  */
-record PolicyApplier(CommandStage next, AlarmStore alarms, Quota quota, Supplier<CompletableFuture<?>> activateNoSpace)
+record PolicyApplier(
+        CommandStage next, AlarmStore alarms, Quota quota, Supplier<@Nullable CompletableFuture<?>> activateNoSpace)
         implements CommandStage {
     @Override
     public <R> R apply(Command<R> command, CommandContext context) {
@@ -36,8 +39,9 @@ record PolicyApplier(CommandStage next, AlarmStore alarms, Quota quota, Supplier
         }
         boolean fits = quota.admits(costBytes);
         R response = next.apply(command, context);
-        if (!fits) {
-            throw new AppliedWithFailureException(activateNoSpace.get(), EtcdError.NO_SPACE.exception());
+        CompletableFuture<?> activation = fits ? null : activateNoSpace.get();
+        if (activation != null) {
+            throw new AppliedWithFailureException(activation, EtcdError.NO_SPACE.exception());
         }
         return response;
     }

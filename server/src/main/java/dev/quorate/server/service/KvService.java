@@ -7,7 +7,6 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.memory.ResponseMemory;
-import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -31,6 +30,7 @@ import dev.quorate.server.apply.KeyMemory;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.apply.OperationCounts;
 import dev.quorate.server.apply.PrefixQuotas;
+import dev.quorate.server.apply.SpaceAlarm;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.replication.RequestTimes;
@@ -242,18 +242,17 @@ public final class KvService implements Kv {
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return quota.admit(Quota.costOf(request), () -> admittedPut(request));
+        return access.inOrder(writer -> quota.admit(Quota.costOf(request), () -> admittedPut(request, writer)));
     }
 
-    private CompletableFuture<PutResponse> admittedPut(PutRequest request) {
+    private CompletableFuture<PutResponse> admittedPut(PutRequest request, Access writer) {
         try {
             checks.check(request);
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
         Command.Put put = new Command.Put(request);
-        return access.inOrder(
-                writer -> admit(request, () -> request.prevKv() ? propose(writer, request, put) : writer.propose(put)));
+        return admit(request, () -> request.prevKv() ? propose(writer, request, put) : writer.propose(put));
     }
 
     /** Proposes a write if the prefix quotas and the key index have room for it. */
@@ -393,10 +392,15 @@ public final class KvService implements Kv {
         /** Smaller writes are not tracked while they are pending: the reserve of the disk covers them. */
         private static final int TRACKED_BYTES_MIN = 16 << 10;
 
+        private static final String FULL =
+                "the store has reached its quota; raise quota-backend-bytes, or save a snapshot and delete keys";
+
         private final Quota quota;
         private final MaintenanceService alarms;
+        private final SpaceAlarm spaceAlarm;
 
-        QuotaAlarmer(Quota quota, MaintenanceService alarms) {
+        QuotaAlarmer(Quota quota, MaintenanceService alarms, SpaceAlarm spaceAlarm) {
+            this.spaceAlarm = spaceAlarm;
             this.quota = quota;
             this.alarms = alarms;
         }
@@ -407,8 +411,7 @@ public final class KvService implements Kv {
             long earlierBytes = tracked == 0 ? 0 : alarms.pendingBytes.getAndAdd(tracked);
             CompletableFuture<T> result = null;
             try {
-                result = rejectIfExceeded(costBytes, earlierBytes);
-                result = result == null ? write.get() : result;
+                result = startIfRoom(costBytes, earlierBytes, write);
                 return result;
             } finally {
                 if (result == null) {
@@ -419,18 +422,15 @@ public final class KvService implements Kv {
             }
         }
 
-        <T> @Nullable CompletableFuture<T> rejectIfExceeded(long costBytes, long pendingBytes) {
+        private <T> CompletableFuture<T> startIfRoom(
+                long costBytes, long pendingBytes, Supplier<CompletableFuture<T>> write) {
             String reason = costBytes == 0 ? null : alarms.refusal(costBytes, pendingBytes);
             if (reason != null) {
                 return refuse(reason);
             }
             return quota.admits(costBytes)
-                    ? null
-                    : alarms.activate(AlarmType.NOSPACE)
-                            .handle((raised, failure) -> null)
-                            .thenCompose(
-                                    unused -> refuse(
-                                            "the store has reached its quota; raise quota-backend-bytes, or save a snapshot and delete keys"));
+                    ? write.get()
+                    : spaceAlarm.rejectsWrite(costBytes).thenCompose(full -> full ? refuse(FULL) : write.get());
         }
 
         private static <T> CompletableFuture<T> refuse(String reason) {

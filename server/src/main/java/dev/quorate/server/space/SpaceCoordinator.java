@@ -102,9 +102,10 @@ final class SpaceCoordinator {
         if (!status.isLeader() || status.term() != term) {
             return DONE;
         }
-        members.put(ownId, local.usage());
+        SpaceUsage own = local.usage();
+        members.put(ownId, own);
         if (member.state().keyMemory().hasSupersededVersions()
-                && members.values().stream().anyMatch(usage -> usage.needsCompaction(local.hasAlarm()))) {
+                && SpaceDecision.needsCompaction(members.values(), own, local.hasAlarm())) {
             discardHistory.run();
         }
         if (unanswered != null) {

@@ -2,6 +2,7 @@
 package dev.quorate.server.space;
 
 import dev.quorate.server.space.SpaceUsage.Work;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -52,6 +53,14 @@ record SpaceDecision(Step step, long memberId) {
                 .map(member -> new SpaceDecision(Step.STAY_FULL, member.getKey()))
                 .findFirst()
                 .orElse(new SpaceDecision(Step.CLEAR_ALARM, 0));
+    }
+
+    /** Returns whether history must go. A follower that has not finished the leader's compaction reports the past. */
+    static boolean needsCompaction(Collection<SpaceUsage> members, SpaceUsage leader, boolean alarm) {
+        return leader.needsCompaction(alarm)
+                || members.stream()
+                        .filter(usage -> usage.compacted() >= leader.compacted() && usage.work() != Work.COMPACTING)
+                        .anyMatch(usage -> usage.needsCompaction(alarm));
     }
 
     static boolean isDue(SpaceUsage usage, boolean alarm) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
+import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageException;
@@ -41,10 +42,12 @@ final class SpaceMonitor {
     private final Actions actions;
     private final Environment environment;
     private final Executor thread;
+    private final AlarmMember ownAlarm;
     private long flushedCompaction; // a revision
-    private boolean exhausted;
+    private @Nullable CompletableFuture<?> exhaustion; // completes when a learner without space is known to be current
     private long exhaustedNanos; // since when
     private volatile boolean diskFull;
+    private boolean filledByReplay; // the disk was already full while this member was behind
     private boolean warned;
     private boolean hadAlarm;
     private boolean raising;
@@ -57,6 +60,7 @@ final class SpaceMonitor {
         this.environment = environment;
         this.thread = thread;
         state = member.state();
+        ownAlarm = new AlarmMember(member.settings().memberId(), AlarmType.NOSPACE);
         defragmentations.listIn(environment);
         alarms.listIn(environment);
     }
@@ -142,7 +146,7 @@ final class SpaceMonitor {
      *
      * @param checksQuota true after writes: those that other members have admitted pass no check of this quota
      */
-    void tick(boolean checksQuota) {
+    void tick(boolean caughtUp, boolean checksQuota) {
         boolean alarm = hasAlarm();
         if (alarm && !hadAlarm) {
             backoff.reset();
@@ -151,6 +155,7 @@ final class SpaceMonitor {
         if (volume.reserveBytes() > 0) {
             measureDisk();
         }
+        filledByReplay = diskFull && (filledByReplay || !caughtUp);
         long quota = state.quota().limitBytes();
         if (!alarm
                 && !raising
@@ -159,10 +164,46 @@ final class SpaceMonitor {
             raising = true;
             String reason = (diskFull ? "the disk is nearly full: " : "the store has reached its quota: ")
                     + sizes(freeBytes(), Work.NONE).describe();
-            then(member.maintenance().activate(AlarmType.NOSPACE), alarms, Actions.Kind.RAISE_ALARM, reason, () -> {
-                raising = false;
-            });
+            var unused = (diskFull ? raiseForDisk() : member.spaceAlarm().raiseIfFull(0))
+                    .whenComplete((full, failure) -> thread.execute(() -> {
+                        alarms.report(failure);
+                        if (failure == null && full && state.alarms().isActive(ownAlarm)) {
+                            actions.report(
+                                    Actions.Kind.RAISE_ALARM, member.settings().name(), reason);
+                        }
+                        raising = false;
+                    }));
         }
+    }
+
+    /** Returns whether it has raised the alarm. A member that was behind first frees the space of the past. */
+    private CompletableFuture<Boolean> raiseForDisk() {
+        long compaction = state.store().compactRevision();
+        return member.replication()
+                .reads()
+                .confirm()
+                .handleAsync(
+                        (current, failure) -> {
+                            filledByReplay |= failure != null || state.store().compactRevision() != compaction;
+                            if (failure != null) {
+                                return CompletableFuture.<Boolean>failedFuture(failure);
+                            }
+                            measureDisk();
+                            return !diskFull || (filledByReplay && freesSpace())
+                                    ? CompletableFuture.completedFuture(false)
+                                    : member.maintenance()
+                                            .activate(AlarmType.NOSPACE)
+                                            .thenApply(raised -> true);
+                        },
+                        thread)
+                .thenCompose(raised -> raised);
+    }
+
+    /** Starts a defragmentation if it is due, and returns whether that or a compaction is running. */
+    private boolean freesSpace() {
+        boolean compacting = usage().work() == Work.COMPACTING;
+        defragment();
+        return defragmenting || compacting;
     }
 
     /**
@@ -177,44 +218,35 @@ final class SpaceMonitor {
                     .log("the disk of this learner is nearly full; it stops when a quarter of the reserve is left");
         }
         warned = usage.isDiskFull() || (warned && !usage.hasRoom());
-        defragment();
-        boolean freeing = defragmenting || usage.work() == Work.COMPACTING;
-        if (!usage.isExhausted() || hasAlarm() || freeing) {
-            exhausted = false;
-        } else if (!exhausted) {
-            exhausted = true;
+        CompletableFuture<?> current = exhaustion;
+        if (freesSpace() || !usage.isExhausted() || hasAlarm()) {
+            exhaustion = null;
+        } else if (current == null || current.isCompletedExceptionally()) {
+            exhaustion = member.replication().reads().confirm();
             exhaustedNanos = now;
-        } else if (now - exhaustedNanos >= LEARNER_GRACE_NANOS) {
+        } else if (current.isDone() && now - exhaustedNanos >= LEARNER_GRACE_NANOS) {
             String text = "this learner has run out of space, and the cluster continues without it: " + usage.describe()
                     + "; " + usage.remedy() + ", then restart it";
             environment.faults().fail(new StorageException(text, null));
         }
     }
 
-    /** Starts a defragmentation if it is due. A voter waits for the order of the leader. */
+    /** Starts a defragmentation if it is due. A voter waits for the order of the leader, unless it was behind. */
     void defragment() {
         SpaceUsage before = usage();
-        if (SpaceDecision.isDue(before, hasAlarm() || !isVoter())) {
+        if (SpaceDecision.isDue(before, hasAlarm() || !isVoter() || filledByReplay)) {
             defragmenting = true;
-            then(
-                    member.maintenance().defragment(),
-                    defragmentations,
-                    Actions.Kind.DEFRAGMENT,
-                    before.describe(),
-                    () -> {
+            var unused = member.maintenance()
+                    .defragment()
+                    .whenComplete((done, failure) -> thread.execute(() -> {
+                        defragmentations.report(failure);
+                        if (failure == null) {
+                            actions.report(
+                                    Actions.Kind.DEFRAGMENT, member.settings().name(), before.describe());
+                        }
                         defragmenting = false;
                         backoff.start(usage(), environment.clock().monotonicNanos());
-                    });
+                    }));
         }
-    }
-
-    private void then(CompletableFuture<?> action, RetriedWork work, Actions.Kind kind, String reason, Runnable end) {
-        var unused = action.whenComplete((done, failure) -> thread.execute(() -> {
-            work.report(failure);
-            if (failure == null) {
-                actions.report(kind, member.settings().name(), reason);
-            }
-            end.run();
-        }));
     }
 }

@@ -47,6 +47,15 @@ class SpaceDecisionTest {
         assertThat(SpaceDecision.of(members, 1, alarm).step()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, NONE, true", "6, NONE, false", "7, COMPACTING, false"})
+    void discardsHistoryOnlyForAFollowerThatHasFinishedTheLastCompaction(long compacted, Work work, boolean expected) {
+        SpaceUsage leader = usage(10, 10, 9000);
+        SpaceUsage full = new SpaceUsage(MIB, MIB, 1024 * MIB, 9000 * MIB, 0, compacted, work, true);
+        assertThat(SpaceDecision.needsCompaction(List.of(leader, full), leader, false))
+                .isEqualTo(expected);
+    }
+
     @Test
     void encodesAUsageWithoutAQuota() {
         SpaceUsage usage = new SpaceUsage(5, 4, -1, Volume.UNLIMITED_BYTES, 0, -1, Work.DEFRAGMENTING, true);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that has filled its quota, its memory or its disk accepts writes again after a deletion. */
@@ -56,6 +57,7 @@ class SpaceIT {
     private final Random random = new Random(1);
     private final List<RunningMember> members = new CopyOnWriteArrayList<>();
     private final List<String> actions = new CopyOnWriteArrayList<>();
+    private final List<String> alarmOwners = new CopyOnWriteArrayList<>(); // IDs of the members that ever had an alarm
     private final AtomicLong leastFreeBytes = new AtomicLong(DISK_BYTES);
 
     @TempDir
@@ -106,7 +108,7 @@ class SpaceIT {
             long term = store.services().maintenance().status().join().raftTerm();
             int stored = fill(store, "delete keys");
             // Rows that are removed before their commit never reach the file, and leave nothing to defragment.
-            members.forEach(SpaceIT::commit);
+            members.forEach(member -> commit(member, 1));
             acceptsWritesAfterDeletion(store, stored);
             var status = store.services().maintenance().status().join();
             String leader = store.services().cluster().memberList(true).join().members().stream()
@@ -130,6 +132,60 @@ class SpaceIT {
             recovers(store, "");
         }
         assertThat(actions).contains("c raise_alarm");
+    }
+
+    /** Its own quota is smaller, so that the past certainly exceeds it. */
+    @ParameterizedTest
+    @CsvSource({"bbolt, false", "h2, false", "rocksdb, true"})
+    void aReturningFollowerRaisesTheAlarmOnlyWhenItIsFullInThePresent(String engine, String autopilot) {
+        Map<String, String> settings = new HashMap<>(SMALL_QUOTA);
+        settings.putAll(Map.of("storage", engine, "autopilot", autopilot));
+        Map<String, String> away = startThree(settings, "");
+        RunningMember first = members.remove(0);
+        String id = Long.toHexString(
+                first.services().maintenance().status().join().header().memberId());
+        first.close();
+        try (Quorate store = clientOf(members.get(0))) {
+            fill(store, "");
+            cleanUp(store);
+            away.put("quota-backend-bytes", String.valueOf(2 * MIB));
+
+            try (Quorate returned = clientOf(start("a", away, false))) {
+                Conditions.await("a write", () -> {
+                    QuorateException failure = put(returned, "after", VALUE_BYTES);
+                    assertThat(alarmOwners).doesNotContain(id);
+                    return failure == null;
+                });
+            }
+
+            for (int i = 0; i < 12; i++) {
+                String key = "blob/" + i;
+                Conditions.await(key, () -> alarmOwners.contains(id) || put(store, key, VALUE_BYTES) == null);
+            }
+            Conditions.await("the alarm of a", () -> alarmOwners.contains(id));
+        }
+    }
+
+    /** Follows the manual on the members that run. */
+    private void cleanUp(Quorate store) {
+        store.deletePrefix("blob/");
+        members.forEach(member -> {
+            long revision =
+                    member.services().kv().range(Txn.get("any")).join().header().revision();
+            commit(member, revision);
+            member.services().maintenance().defragment().join();
+        });
+        Conditions.await("a write after the cleanup", () -> {
+            var maintenance = store.services().maintenance();
+            maintenance
+                    .alarm(new AlarmRequest(AlarmAction.GET, 0, AlarmType.NOSPACE))
+                    .join()
+                    .alarms()
+                    .forEach(alarm -> maintenance
+                            .alarm(new AlarmRequest(AlarmAction.DEACTIVATE, alarm.memberId(), alarm.alarm()))
+                            .join());
+            return put(store, "cleaned", 1) == null;
+        });
     }
 
     @Test
@@ -183,12 +239,12 @@ class SpaceIT {
     }
 
     /** A physical compaction ends with a commit, also if its revision is already compacted. */
-    private static void commit(RunningMember member) {
+    private static void commit(RunningMember member, long revision) {
         Conditions.await(
                 "a commit",
                 () -> member.services()
                         .kv()
-                        .compact(new CompactionRequest(1, true))
+                        .compact(new CompactionRequest(revision, true))
                         .handle((done, failure) -> failure == null
                                 || (EtcdException.causeOf(failure) instanceof EtcdException e
                                         && e.is(EtcdError.COMPACTED)))
@@ -219,13 +275,14 @@ class SpaceIT {
         return Quorate.builder(member.services()).open();
     }
 
-    /** Afterwards, a is the first of the members. */
-    private void startThree(Map<String, String> settings, String withSmallDisk) {
+    /** Returns the settings of a, which is then the first of the members. */
+    private Map<String, String> startThree(Map<String, String> settings, String withSmallDisk) {
         Map<String, String> urls = new HashMap<>();
         Stream.of("a", "b", "c").forEach(name -> urls.put(name, "http://127.0.0.1:" + Ports.next()));
         Map<String, CompletableFuture<RunningMember>> starts = new HashMap<>();
+        Map<String, String> ofFirst = new HashMap<>(settings);
         urls.forEach((name, url) -> {
-            Map<String, String> own = new HashMap<>(settings);
+            Map<String, String> own = name.equals("a") ? ofFirst : new HashMap<>(settings);
             own.put("initial-cluster", "a=" + urls.get("a") + ",b=" + urls.get("b") + ",c=" + urls.get("c"));
             own.put("listen-peer-urls", url);
             own.put("initial-advertise-peer-urls", url);
@@ -239,6 +296,7 @@ class SpaceIT {
         RunningMember first = Objects.requireNonNull(starts.get("a")).join();
         members.remove(first);
         members.add(0, first);
+        return ofFirst;
     }
 
     private RunningMember start(String name, Map<String, String> settings, boolean smallDisk) {
@@ -284,7 +342,11 @@ class SpaceIT {
         }
 
         @Override
-        public void gauge(String name, String help, DoubleSupplier value, String... labels) {}
+        public void gauge(String name, String help, DoubleSupplier value, String... labels) {
+            if (name.equals("etcd_debugging_server_alarms")) {
+                alarmOwners.add(labels[1]);
+            }
+        }
 
         @Override
         public Histogram histogram(String name, String help, double[] buckets, String... labels) {

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.space;
+
+import static dev.quorate.server.app.TestMember.learner;
+import static dev.quorate.server.app.TestMember.voter;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.Commands;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.app.TestMember;
+import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.SystemClock;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A member whose disk is full while it lacks an entry of its leader. */
+class SpaceMonitorTest {
+    private static final long RESERVE_BYTES = 1 << 20;
+    private static final List<Bytes> MISSED =
+            List.of(Commands.encode(CommandHeader.of(1), new Command.Put(PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY))));
+
+    private long freeBytes;
+
+    private SpaceMonitor monitorOf(TestMember test) {
+        test.connect(2).log.lead(2);
+        Environment environment = LogReplay.environment(
+                new SystemClock(), new ScheduledThreadPoolExecutor(0, task -> new Thread(task, "unused")));
+        Volume volume = new Volume(RESERVE_BYTES, () -> freeBytes);
+        return new SpaceMonitor(test.member, volume, new Actions(Metrics.NONE, null), environment, Runnable::run);
+    }
+
+    @Test
+    void aVoterRaisesTheAlarmOnlyIfItsDiskIsFullWhenItHasCaughtUp() {
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            Runnable catchUp = test.log.miss(MISSED);
+            monitor.tick(true, false);
+            freeBytes = 2 * RESERVE_BYTES;
+            catchUp.run();
+            assertThat(monitor.hasAlarm()).isFalse();
+
+            freeBytes = 0;
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isTrue();
+        }
+    }
+
+    @Test
+    void aLearnerStopsOnlyWhenItHasCaughtUp() {
+        try (TestMember test = new TestMember(voter(2), learner(1))) {
+            SpaceMonitor monitor = monitorOf(test);
+            Runnable catchUp = test.log.miss(MISSED);
+            monitor.checkLearner(0);
+            monitor.checkLearner(TimeUnit.SECONDS.toNanos(11));
+
+            catchUp.run();
+
+            assertThatThrownBy(() -> monitor.checkLearner(TimeUnit.SECONDS.toNanos(12)))
+                    .rootCause()
+                    .hasMessageContaining("has run out of space");
+        }
+    }
+}
