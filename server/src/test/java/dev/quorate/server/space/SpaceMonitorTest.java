@@ -32,6 +32,7 @@ class SpaceMonitorTest {
 
     private SpaceMonitor monitorOf(TestMember test) {
         test.connect(2).log.lead(2);
+        TestMember.get(test.member.state().compactor().whenDone());
         Environment environment = LogReplay.environment(
                 new SystemClock(), new ScheduledThreadPoolExecutor(0, task -> new Thread(task, "unused")));
         Volume volume = new Volume(RESERVE_BYTES, () -> freeBytes);
