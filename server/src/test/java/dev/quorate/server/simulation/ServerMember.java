@@ -61,6 +61,11 @@ final class ServerMember implements SimulatedHost {
         retired = true;
     }
 
+    /** Allows restarts again. */
+    void resume() {
+        retired = false;
+    }
+
     SimulatedDisk disk() {
         return disk;
     }

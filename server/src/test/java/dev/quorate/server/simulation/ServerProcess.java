@@ -84,7 +84,7 @@ final class ServerProcess extends SimulatedProcess {
         replacing = false;
         PeerTransport transport = new Way(world.network().transport(this));
         MemberAssembly assembly = MemberAssembly.restore(
-                settings.of(memberId()),
+                settings.of(memberId(), host.storage().quotaBytes()),
                 new MemberAssembly.Ports(
                         new Environment(
                                 host.clock(),

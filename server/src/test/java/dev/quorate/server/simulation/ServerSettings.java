@@ -26,7 +26,7 @@ record ServerSettings(
         return LogLimits.of(snapshotCount, catchUpEntries, HEAP_BYTES);
     }
 
-    MemberSettings of(long memberId) {
+    MemberSettings of(long memberId, long quotaBytes) {
         MemberConfig config = MemberConfig.DEFAULTS
                 .withName("m" + memberId)
                 .withCluster(cluster -> cluster.withStrictReconfigCheck(strict).withLearnersMax(LEARNERS_MAX))
@@ -35,7 +35,7 @@ record ServerSettings(
                         .withHeartbeatMillis(HEARTBEAT_MILLIS)
                         .withElectionMillis(ELECTION_MILLIS)
                         .withPreVote(preVote))
-                .withService(service -> service.withQuotaBytes(-1)
+                .withService(service -> service.withQuotaBytes(quotaBytes)
                         .withRequestBytesMax(1 << 20)
                         .withWatchProgressInterval(Duration.ofSeconds(2))
                         .withLeases(leases -> leases.withCheckpoint(checkpoint))

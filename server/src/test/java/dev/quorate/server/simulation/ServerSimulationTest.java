@@ -65,6 +65,18 @@ final class ServerSimulationTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("slow")
+    void onlyAStoreThatIsFullInThePresentRaisesTheAlarm(long seed) {
+        try (FullStores stores = new FullStores(seed)) {
+            stores.run(EVENTS / 2);
+            assertThat(stores.alarms()).isPositive();
+        } catch (Violation e) {
+            throw new AssertionError("dev/test/simulate --seed " + seed + " --events 10000 --profile nospace", e);
+        }
+    }
+
     @Test
     void aFormerLeaderDoesNotDenyALeaseOfItsSuccessor() {
         try (ServerSimulation simulation = ServerSimulation.withPlannedChanges(1)) {

@@ -28,6 +28,11 @@ public final class SimulateServer {
                 return changes.run(events);
             }
         }
+        if (profile.equals("nospace")) {
+            try (FullStores stores = new FullStores(seed)) {
+                return stores.run(events);
+            }
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);

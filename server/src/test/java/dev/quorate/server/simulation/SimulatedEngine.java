@@ -45,6 +45,7 @@ final class SimulatedEngine implements StorageEngine {
             process.survive();
             rows.write(batch, mark);
             storage.add(batch, mark);
+            storage.measure(rows);
             written.accept(batch);
             process.survive();
         } finally {
@@ -95,17 +96,18 @@ final class SimulatedEngine implements StorageEngine {
 
     @Override
     public long sizeInUse() {
-        return 0;
+        return storage.usedBytes();
     }
 
     @Override
     public long sizeOnDisk() {
-        return 0;
+        return storage.fileBytes();
     }
 
     @Override
     public void compact() {
         process.survive();
+        storage.defragment();
     }
 
     @Override

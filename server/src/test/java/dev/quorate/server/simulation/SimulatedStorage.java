@@ -18,6 +18,36 @@ final class SimulatedStorage {
 
     private final List<Written> waiting = new ArrayList<>(); // not durable yet
     private MapStorageEngine durable = new MapStorageEngine(Buckets.ALL);
+    private long quotaBytes = -1;
+    private long usedBytes;
+    private long fileBytes;
+
+    /** Sets the quota for later processes. Only a store with a quota has a size. */
+    void setQuota(long bytes) {
+        quotaBytes = bytes;
+    }
+
+    long quotaBytes() {
+        return quotaBytes;
+    }
+
+    /** The file reuses the space of deleted rows, and shrinks only by {@link #defragment}. */
+    void measure(MapStorageEngine rows) {
+        usedBytes = quotaBytes < 0 ? 0 : rows.sizeInUse();
+        fileBytes = Math.max(fileBytes, usedBytes);
+    }
+
+    void defragment() {
+        fileBytes = usedBytes;
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    long fileBytes() {
+        return fileBytes;
+    }
 
     /** Returns the content for a new process. */
     MapStorageEngine open() {
@@ -36,6 +66,7 @@ final class SimulatedStorage {
         durable = rows; // drops old row versions, which no snapshot needs any more
         MapStorageEngine own = new MapStorageEngine(Buckets.ALL);
         own.write(all, durable.durableMark());
+        measure(own);
         return own;
     }
 
