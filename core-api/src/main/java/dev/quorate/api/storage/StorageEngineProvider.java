@@ -18,8 +18,8 @@ public interface StorageEngineProvider {
     String name();
 
     /**
-     * Returns whether the store survives the process. A member whose engine is not durable has no WAL, cannot form a
-     * cluster with other members or join one, and gets a default quota that fits the heap.
+     * Returns whether the store survives the process. A member whose engine is not durable has no WAL, must be the only
+     * initial member, cannot join an existing cluster, and gets a default quota that fits the heap.
      *
      * @return false for a store in memory; its {@link #open} ignores the directory
      */
