@@ -239,6 +239,15 @@ final class ForwardedProposalsTest {
     }
 
     @Test
+    void asksForANewCheckOfAChangeThatALeaderChangeHasLost() {
+        addCheckedLearner(3, 4, cluster.core(3).appliedIndex());
+        intercept();
+        transferTo(2);
+        assertThat(loggedChanges()).isEmpty();
+        assertThat(droppedChanges).containsExactly(DropReason.TIMEOUT);
+    }
+
+    @Test
     void keepsAChangeWhoseCheckHasSeenOneThatTheLeaderHasNotApplied() {
         cluster.hang(1, APPLY);
         addLearner(1, 4);

@@ -102,9 +102,17 @@ final class MembershipChanges {
                 .thenCompose(safe -> reads.confirm())
                 .thenCompose(current -> check.get())
                 .thenCompose(checkedIndex -> propose(change, checkedIndex))
-                .thenCompose(outcome -> outcome.isSuperseded() && attempt < ATTEMPTS_MAX
-                        ? proposeChecked(change, rejection, validate, attempt + 1)
-                        : finish(change, outcome));
+                .thenCompose(outcome -> {
+                    if (!outcome.isSuperseded()) {
+                        return finish(change, outcome);
+                    }
+                    return attempt < ATTEMPTS_MAX
+                            ? proposeChecked(change, rejection, validate, attempt + 1)
+                            : rejected(
+                                    rejection + "; other changes keep preceding it",
+                                    change.id(),
+                                    EtcdError.TIMEOUT.exception());
+                });
     }
 
     private @Nullable EtcdException validateAdd(Member member) {
@@ -160,9 +168,7 @@ final class MembershipChanges {
         });
     }
 
-    /**
-     * Proposes a promotion that the leader has checked. Whatever precedes it, one more active voter costs no quorum.
-     */
+    /** Proposes a promotion that the leader has checked. That check does not count the connected voters. */
     CompletableFuture<List<Member>> promote(long id) {
         Member learner = new Member(id, "", List.of(), List.of(), false);
         return proposeUnchecked(new Change(
